@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 /// The ways in which a file of a stopped node is damaged.
 enum FileDamage {
   FLIPPED_BIT,
-  ZEROED_BLOCK,
+  ZEROED_SECTOR,
   CUT_END,
   MISSING,
   OLDER_COPY;
@@ -22,7 +22,7 @@ enum FileDamage {
   /// The kind of the log directory itself.
   static final String DIRECTORY = "/";
 
-  private static final int BLOCK_BYTES = 4096;
+  private static final int SECTOR_BYTES = 4096;
 
   /// The paths of a disk's files and folders by their kind, which is the path without ids and
   /// offsets. The kind of a folder ends with a slash.
@@ -69,7 +69,7 @@ enum FileDamage {
       switch (this) {
         case MISSING -> disk.revert(path, SimMedium.Image.EMPTY);
         case OLDER_COPY -> disk.revert(path, older.get(random.nextInt(older.size())));
-        case FLIPPED_BIT, ZEROED_BLOCK, CUT_END -> change(disk, path, random);
+        case FLIPPED_BIT, ZEROED_SECTOR, CUT_END -> change(disk, path, random);
       }
     }
   }
@@ -85,13 +85,13 @@ enum FileDamage {
             used.length
                 - 1
                 - random.nextInt(random.chance(50) ? Math.min(60, used.length) : used.length)];
-    int block = at & -BLOCK_BYTES;
+    int sector = at & -SECTOR_BYTES;
     if (this == FLIPPED_BIT) {
       disk.flipBit(path, at, random.nextInt(8));
-    } else if (this == ZEROED_BLOCK) {
-      disk.overwrite(path, block, new byte[Math.min(BLOCK_BYTES, bytes.limit() - block)]);
+    } else if (this == ZEROED_SECTOR) {
+      disk.overwrite(path, sector, new byte[Math.min(SECTOR_BYTES, bytes.limit() - sector)]);
     } else {
-      disk.cut(path, random.chance(50) ? at : block);
+      disk.cut(path, random.chance(50) ? at : sector);
     }
   }
 }

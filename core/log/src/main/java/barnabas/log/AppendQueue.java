@@ -4,8 +4,8 @@ import barnabas.log.cache.SegmentTail;
 import barnabas.log.cache.SegmentTail.Priority;
 import barnabas.log.cache.WriteCache;
 import barnabas.log.file.LogId;
-import barnabas.log.journal.BlockRemainder;
 import barnabas.log.journal.JournalBypass;
+import barnabas.log.journal.SectorRemainder;
 import barnabas.record.BatchHeader;
 import barnabas.record.RecordBatches;
 import barnabas.world.Countdown;
@@ -317,7 +317,7 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
     environment
         .journal()
         .append(
-            new BlockRemainder(
+            new SectorRemainder(
                 log(),
                 segment.baseOffset(),
                 segment,

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// checksum=1a2b3c4d
 /// ```
 ///
-/// The checksum is the CRC-32C of the lines above it. The file is smaller than a sector and updated
-/// in place, so an update needs no free space and is atomic on power failure.
+/// The checksum is the CRC-32C of the lines above it. The file is smaller than 512 bytes and
+/// updated in place, so an update needs no free space and is atomic on power failure.
 ///
 /// @param begun the id with which the latest incarnation registers
 /// @param before the incarnation in the metadata at that time; zero once `begun` has registered

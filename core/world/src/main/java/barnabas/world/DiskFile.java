@@ -23,8 +23,8 @@ public interface DiskFile extends ReadableFile {
     }
   }
 
-  /// Appends like [#write(long, List)], but bypasses the page cache for the blocks that are aligned
-  /// in memory as in the file. This is not a sync.
+  /// Appends like [#write(long, List)], but bypasses the page cache for the sectors that are
+  /// aligned in memory as in the file. This is not a sync.
   ///
   /// @param position the file's size, so that no reader can hold a page that is written directly
   default void writeUncached(long position, List<ByteBuffer> sources) throws IOException {

@@ -17,13 +17,13 @@ public interface Folder {
 
   /// Opens a file whose writes go past the page cache and are durable when they return (O_DIRECT
   /// and O_DSYNC), where the file system has that, else with O_DSYNC alone. Positions, lengths and
-  /// buffers must be multiples of [#BLOCK_BYTES]; buffers direct and aligned.
+  /// buffers must be multiples of [#SECTOR_BYTES]; buffers direct and aligned.
   DiskFile openDurable(String path) throws IOException;
 
   /// A buffer for files of [#openDurable], filled with zeros.
   static ByteBuffer alignedBuffer(int bytes) {
-    return ByteBuffer.allocateDirect(bytes + BLOCK_BYTES)
-        .alignedSlice(BLOCK_BYTES)
+    return ByteBuffer.allocateDirect(bytes + SECTOR_BYTES)
+        .alignedSlice(SECTOR_BYTES)
         .limit(bytes)
         .slice();
   }
@@ -126,7 +126,7 @@ public interface Folder {
   record Times(long madeMs, long changedMs) {}
 
   /// The unit of [#openDurable], in bytes.
-  int BLOCK_BYTES = 4096;
+  int SECTOR_BYTES = 4096;
 
   /// The end of the names that [#setAside] gives.
   String SET_ASIDE_SUFFIX = ".set-aside";

@@ -105,7 +105,7 @@ final class BlockDevice {
   /// @param waitMs the sum of the requests' durations
   /// @param busyMs the time with at least one request in flight
   private record Counters(long elapsedMs, long requests, long bytes, long waitMs, long busyMs) {
-    private static final int SECTOR_BYTES = 512;
+    private static final int COUNTER_UNIT_BYTES = 512;
 
     static Counters parse(long elapsedMs, String line) throws IOException {
       String[] fields = line.strip().split(" +", -1);
@@ -113,7 +113,7 @@ final class BlockDevice {
         return new Counters(
             elapsedMs,
             Long.parseLong(fields[0]) + Long.parseLong(fields[4]),
-            (Long.parseLong(fields[2]) + Long.parseLong(fields[6])) * SECTOR_BYTES,
+            (Long.parseLong(fields[2]) + Long.parseLong(fields[6])) * COUNTER_UNIT_BYTES,
             Long.parseLong(fields[3]) + Long.parseLong(fields[7]),
             Long.parseLong(fields[9]));
       } catch (NumberFormatException | IndexOutOfBoundsException e) {

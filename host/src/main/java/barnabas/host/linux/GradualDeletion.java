@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Unlinks a large file immediately and frees its blocks gradually. Used by the threads of one
+/// Unlinks a large file immediately and frees its space gradually. Used by the threads of one
 /// directory.
 ///
-/// A file system that discards freed blocks can delay every sync by a millisecond per MB. A file is
+/// A file system that discards freed space can delay every sync by a millisecond per MB. A file is
 /// freed at once if the disk is nearly full or too many files are waiting. A file that still has
 /// readers is not truncated.
 ///

@@ -29,7 +29,7 @@ final class HugePages {
 
   private HugePages() {}
 
-  /// A direct buffer, aligned to a block, that lives as long as the process. It is ordinary memory
+  /// A direct buffer, aligned to a sector, that lives as long as the process. It is ordinary memory
   /// if it is smaller than a huge page, or if the system has none. The first call takes some tens
   /// of milliseconds.
   @SuppressWarnings("restricted")

@@ -15,13 +15,14 @@ final class HugePagesTest {
 
   @Test
   void aBufferIsAlignedAndHoldsZerosOfTheSizeAskedFor() {
-    for (int bytes : new int[] {Folder.BLOCK_BYTES, PAGE_BYTES, PAGE_BYTES + Folder.BLOCK_BYTES}) {
+    for (int bytes :
+        new int[] {Folder.SECTOR_BYTES, PAGE_BYTES, PAGE_BYTES + Folder.SECTOR_BYTES}) {
       ByteBuffer buffer = HugePages.buffer(bytes);
 
       assertThat(buffer.isDirect()).isTrue();
       assertThat(buffer.capacity()).isEqualTo(bytes);
       assertThat(buffer.order()).isEqualTo(ByteOrder.BIG_ENDIAN);
-      assertThat(buffer.alignmentOffset(0, Folder.BLOCK_BYTES)).isZero();
+      assertThat(buffer.alignmentOffset(0, Folder.SECTOR_BYTES)).isZero();
       assertThat(buffer).isEqualTo(ByteBuffer.allocate(bytes));
     }
   }

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Fuzzes the journal of a killed broker. The directory must be recovered or rejected. Each part of
-/// an input is the start of one block of the file; the first part fills both copies of the header.
+/// an input is the start of one sector of the file; the first part fills both copies of the header.
 final class JournalTarget implements Target {
   /// Of a group, and of a frame.
   private static final int HEAD_BYTES = 64;
@@ -34,8 +34,8 @@ final class JournalTarget implements Target {
   /// The ring with groups of version 2, as on a network volume (docs/format/journal.md).
   private ByteBuffer compressed() {
     ByteBuffer copy = ByteBuffer.allocate(ring.limit()).put(0, ring, 0, JournalFormat.HEADS_BYTES);
-    copy.putInt(Folder.BLOCK_BYTES + 68, 2);
-    for (int at = JournalFormat.HEADS_BYTES; ring.getInt(at) != 0; at += Folder.BLOCK_BYTES) {
+    copy.putInt(Folder.SECTOR_BYTES + 68, 2);
+    for (int at = JournalFormat.HEADS_BYTES; ring.getInt(at) != 0; at += Folder.SECTOR_BYTES) {
       copy.position(at).put(ring.slice(at, HEAD_BYTES));
       for (int frame = at + HEAD_BYTES; frame < at + ring.getInt(at + 32); ) {
         ByteBuffer plain = ring.slice(frame + HEAD_BYTES, ring.getInt(frame + 60));
@@ -55,20 +55,20 @@ final class JournalTarget implements Target {
   }
 
   private static Stream<byte[]> prefixes(ByteBuffer ring) {
-    List<byte[]> blocks = new ArrayList<>();
-    for (int at = Folder.BLOCK_BYTES; ring.getInt(at) != 0; at += Folder.BLOCK_BYTES) {
-      blocks.add(Inputs.bytes(StoredFolder.withoutRoom(ring.slice(at, Folder.BLOCK_BYTES))));
+    List<byte[]> sectors = new ArrayList<>();
+    for (int at = Folder.SECTOR_BYTES; ring.getInt(at) != 0; at += Folder.SECTOR_BYTES) {
+      sectors.add(Inputs.bytes(StoredFolder.withoutRoom(ring.slice(at, Folder.SECTOR_BYTES))));
     }
-    return IntStream.rangeClosed(1, blocks.size())
-        .mapToObj(count -> Inputs.join(blocks.subList(0, count)));
+    return IntStream.rangeClosed(1, sectors.size())
+        .mapToObj(count -> Inputs.join(sectors.subList(0, count)));
   }
 
   @Override
   public boolean run(byte[] input) {
-    List<byte[]> blocks = Inputs.split(input);
-    ByteBuffer content = ByteBuffer.allocate(ring.limit()).put(0, blocks.getFirst());
-    for (int i = 0; i < blocks.size(); i++) {
-      content.put((i + 1) * Folder.BLOCK_BYTES, blocks.get(i));
+    List<byte[]> sectors = Inputs.split(input);
+    ByteBuffer content = ByteBuffer.allocate(ring.limit()).put(0, sectors.getFirst());
+    for (int i = 0; i < sectors.size(); i++) {
+      content.put((i + 1) * Folder.SECTOR_BYTES, sectors.get(i));
     }
     return stored.read(JournalFormat.FILE, content, SegmentTarget::recover);
   }

@@ -11,7 +11,7 @@ import java.util.zip.CRC32C;
 /// Gives stored files another format version, with the checksums that belong to it: what a later
 /// release would write, as far as an earlier one can see.
 final class Versions {
-  private static final int BLOCK = 4096;
+  private static final int SECTOR_BYTES = 4096;
 
   private Versions() {}
 
@@ -21,8 +21,8 @@ final class Versions {
     if (name.startsWith("barnabas.")) {
       bytes = text(bytes, version);
     } else if (name.equals("journal.ring")) {
-      ringHead(bytes.slice(0, BLOCK), version);
-      ringHead(bytes.slice(BLOCK, BLOCK), version);
+      ringHead(bytes.slice(0, SECTOR_BYTES), version);
+      ringHead(bytes.slice(SECTOR_BYTES, SECTOR_BYTES), version);
     } else if (name.endsWith(".snapshot")) {
       snapshot(bytes, version);
     } else if (file.getParent().endsWith("metadata")) {
@@ -31,7 +31,7 @@ final class Versions {
     } else {
       whole(bytes, version);
       if (name.equals("facts")) {
-        whole(bytes.slice(BLOCK, bytes.limit() - BLOCK), version);
+        whole(bytes.slice(SECTOR_BYTES, bytes.limit() - SECTOR_BYTES), version);
       }
     }
     Files.write(file, bytes.array());
@@ -50,7 +50,7 @@ final class Versions {
 
   private static void ringHead(ByteBuffer head, int version) {
     head.putInt(8, version);
-    head.putInt(4, crc(head.slice(8, BLOCK - 8)));
+    head.putInt(4, crc(head.slice(8, SECTOR_BYTES - 8)));
   }
 
   private static void whole(ByteBuffer bytes, int version) {

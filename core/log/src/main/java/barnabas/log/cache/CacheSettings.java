@@ -6,7 +6,7 @@ import barnabas.world.Folder;
 ///
 /// @param bytesMax the limit on cached bytes; appends wait above it. Responses that are being sent
 ///   may hold half as much again
-/// @param pageBytes the unit of memory, a multiple of the block size
+/// @param pageBytes the unit of memory, a multiple of the sector size
 /// @param flushBytes a segment's tail is written once it has this many unwritten bytes
 /// @param pageCacheBytesPerSecond up to this rate of the whole directory, a leader's flushes go
 ///   through the operating system's page cache, where they stay long enough for consumers that fall
@@ -18,8 +18,8 @@ public record CacheSettings(
   private static final int PAGES_MIN = 8;
 
   public CacheSettings {
-    if (pageBytes < Folder.BLOCK_BYTES
-        || pageBytes % Folder.BLOCK_BYTES != 0
+    if (pageBytes < Folder.SECTOR_BYTES
+        || pageBytes % Folder.SECTOR_BYTES != 0
         || flushBytes < pageBytes
         || bytesMax < (long) PAGES_MIN * pageBytes) {
       throw new IllegalArgumentException(

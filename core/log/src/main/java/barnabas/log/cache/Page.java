@@ -3,7 +3,7 @@ package barnabas.log.cache;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// A block-aligned piece of direct memory from a [PagePool]. Its counts are owned by the pool's
+/// A sector-aligned piece of direct memory from a [PagePool]. Its counts are owned by the pool's
 /// loop. Other threads may access ranges that were handed to them, by absolute index only.
 public final class Page {
   private final ByteBuffer bytes;

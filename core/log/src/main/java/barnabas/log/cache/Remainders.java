@@ -2,7 +2,7 @@ package barnabas.log.cache;
 
 import java.util.ArrayDeque;
 
-/// Tracks a tail's flushes that have left their last, partial block to the journal. Owned by the
+/// Tracks a tail's flushes that have left their last, partial sector to the journal. Owned by the
 /// tail.
 final class Remainders {
   private final ArrayDeque<Remainder> pending = new ArrayDeque<>(0);

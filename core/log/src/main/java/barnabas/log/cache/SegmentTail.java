@@ -139,7 +139,7 @@ public final class SegmentTail {
     schedule();
   }
 
-  /// Requests that all bytes so far become durable: whole blocks in the file, and the remainder in
+  /// Requests that all bytes so far become durable: whole sectors in the file, and the remainder in
   /// the journal. Tails take turns at this, and gather appends meanwhile.
   public void commit() {
     commitWanted = end;
@@ -249,7 +249,7 @@ public final class SegmentTail {
     return !flushing && !closed;
   }
 
-  /// Begins a flush. A full tail that nobody waits for keeps its last, partial block, so that the
+  /// Begins a flush. A full tail that nobody waits for keeps its last, partial sector, so that the
   /// next write is aligned too. Such a write is synced if it goes to the page cache, where dirty
   /// pages would add up to a sync that delays the journal.
   Flush beginFlush() {
@@ -257,9 +257,9 @@ public final class SegmentTail {
     flushing = true;
     next = false;
     boolean syncs = syncWanted > synced;
-    int blocksEnd = end & -Folder.BLOCK_BYTES;
-    boolean whole = syncs || flushWanted > flushed || blocksEnd <= flushed;
-    int to = whole ? end : blocksEnd;
+    int sectorsEnd = end & -Folder.SECTOR_BYTES;
+    boolean whole = syncs || flushWanted > flushed || sectorsEnd <= flushed;
+    int to = whole ? end : sectorsEnd;
     if (awaitsCommit()) {
       syncs = true;
       commitBegun = end;

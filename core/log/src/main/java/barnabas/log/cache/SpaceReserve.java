@@ -116,7 +116,7 @@ final class SpaceReserve {
   }
 
   private static long stepBytes(int bytes) {
-    return bytes + 2L * Folder.BLOCK_BYTES;
+    return bytes + 2L * Folder.SECTOR_BYTES;
   }
 
   private long extend(Folder folder, long bytes) throws IOException {

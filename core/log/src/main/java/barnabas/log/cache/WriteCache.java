@@ -159,11 +159,11 @@ public final class WriteCache {
   }
 
   /// An extent for a tail that is expected to grow by so many bytes. A whole page is placed so that
-  /// its blocks are those of the file, which a direct write requires.
+  /// its sectors are those of the file, which a direct write requires.
   Extent allocate(SegmentTail tail, int position, int expectedBytes) {
     int pageBytes = settings.pageBytes();
     if (expectedBytes >= pageBytes / 4) {
-      int index = position % Folder.BLOCK_BYTES;
+      int index = position % Folder.SECTOR_BYTES;
       return new Extent(tail, pool.take(), index, pageBytes - index, position);
     }
     Page page = shared;
@@ -206,7 +206,7 @@ public final class WriteCache {
     }
     dirtyBytes += bytes;
     Invariant.ordered(
-        neededBytes(0) - Folder.BLOCK_BYTES,
+        neededBytes(0) - Folder.SECTOR_BYTES,
         reserve.usableBytes(),
         "the space for dirty bytes must be reserved",
         tail);
@@ -234,9 +234,9 @@ public final class WriteCache {
   }
 
   /// The disk space that the dirty bytes and a further append may need: each file can begin a
-  /// block.
+  /// sector.
   private long neededBytes(int appendBytes) {
-    return dirtyBytes + appendBytes + (dirty.size() + 1L) * Folder.BLOCK_BYTES;
+    return dirtyBytes + appendBytes + (dirty.size() + 1L) * Folder.SECTOR_BYTES;
   }
 
   /// An append that is too large for the cache is admitted once the cache is half empty.

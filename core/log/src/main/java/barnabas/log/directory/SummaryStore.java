@@ -34,10 +34,10 @@ final class SummaryStore {
   private static final int OPERATIONS_AT_ONCE = 2_048;
   private static final long RETRY_MS = 500;
 
-  /// The blocks of so many adjacent slots are reserved together.
+  /// The cells of so many adjacent slots are reserved together.
   private static final int RESERVED_TOGETHER = 16;
 
-  /// The same once one in [#RESERVED_TOGETHER] of so many logs has asked for its block.
+  /// The same once one in [#RESERVED_TOGETHER] of so many logs has asked for its cell.
   private static final int RESERVED_TOGETHER_MAX = 512;
 
   private final Loop loop;
@@ -49,7 +49,7 @@ final class SummaryStore {
   /// Null where a slot is free.
   private final List<@Nullable Place> byNumber;
 
-  /// The callers that wait until a slot has its block, and until a slot is free.
+  /// The callers that wait until a slot has its cell, and until a slot is free.
   private final Map<Place, List<Outcome<LogId>>> reserving = new HashMap<>();
 
   private final Map<Place, List<Outcome<LogId>>> releasing = new HashMap<>();
@@ -83,7 +83,7 @@ final class SummaryStore {
         Place place = new Place(slot.log(), number);
         place.unloaded = slot.loaded() ? null : slot.summary();
         place.onDisk = true;
-        place.hasBlock = slot.summary().small() && slot.summary().sizeBytes() > 0;
+        place.hasCell = slot.summary().small() && slot.summary().sizeBytes() > 0;
         place.unloadedOnDisk = !slot.loaded();
         places.put(slot.log(), place);
         byNumber.set(number, place);
@@ -106,13 +106,13 @@ final class SummaryStore {
     add(new Write(place, new Slot(log, summary, false), batches, outcome));
   }
 
-  /// Durably stores an empty small log with its block, so that its appends have their disk space.
+  /// Durably stores an empty small log with its cell, so that its appends have their disk space.
   ///
-  /// Empty neighbours get their blocks too. A topic's partitions have adjacent slots and different
-  /// leaders, and scattered blocks take much longer to allocate and sync.
+  /// Empty neighbours get their cells too. A topic's partitions have adjacent slots and different
+  /// leaders, and scattered cells take much longer to allocate and sync.
   void reserve(LogId log, LogSummary empty, Outcome<LogId> outcome) {
     Place place = placeOf(log);
-    place.blockRequested = true;
+    place.cellRequested = true;
     if (!place.isEmpty()) {
       store(log, empty, Reader.NO_BYTES, outcome);
     } else if (failure != null) {
@@ -134,7 +134,7 @@ final class SummaryStore {
   private List<@Nullable Place> reservedWith(Place place) {
     if (!reserving.containsKey(place)) {
       List<@Nullable Place> wide = neighbours(place, RESERVED_TOGETHER_MAX);
-      long requested = wide.stream().filter(each -> each != null && each.blockRequested).count();
+      long requested = wide.stream().filter(each -> each != null && each.cellRequested).count();
       if (requested * RESERVED_TOGETHER >= RESERVED_TOGETHER_MAX) {
         return wide;
       }
@@ -230,7 +230,7 @@ final class SummaryStore {
     add(new Write(place, null, null, freed));
   }
 
-  /// Reads the first bytes of a small log's block.
+  /// Reads the first bytes of a small log's cell.
   void read(LogId log, int bytes, Outcome<ByteBuffer> outcome) {
     Place place = places.get(log);
     if (place == null) {
@@ -346,7 +346,7 @@ final class SummaryStore {
     if (stored) {
       write.place.unloadedOnDisk = unloads;
       write.place.onDisk = true;
-      write.place.hasBlock = write.batches != null || (write.place.hasBlock && !write.erases());
+      write.place.hasCell = write.batches != null || (write.place.hasCell && !write.erases());
     }
     if (stored
         || (write.slot == null ? !write.place.onDisk : !unloads && !write.place.unloadedOnDisk)) {
@@ -367,11 +367,11 @@ final class SummaryStore {
 
     private boolean unloadedOnDisk;
 
-    /// Whether its block in the file of small logs may have content.
-    private boolean hasBlock;
+    /// Whether its cell in the file of small logs may have content.
+    private boolean hasCell;
 
-    /// Whether the log itself has asked for its block, and not only a neighbour.
-    private boolean blockRequested;
+    /// Whether the log itself has asked for its cell, and not only a neighbour.
+    private boolean cellRequested;
 
     Place(LogId log, int number) {
       this.log = log;
@@ -384,7 +384,7 @@ final class SummaryStore {
     }
 
     boolean isReserved() {
-      return hasBlock && unloadedOnDisk;
+      return hasCell && unloadedOnDisk;
     }
   }
 
@@ -399,7 +399,7 @@ final class SummaryStore {
       implements Operation {
 
     boolean erases() {
-      return place.hasBlock && (slot == null || !slot.isSmall());
+      return place.hasCell && (slot == null || !slot.isSmall());
     }
 
     Change change() {

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A log's persistent metadata, stored in the file `facts` (see docs/format/log.md). The file holds
-/// two copies, one block apart, which are updated in place one after the other. An update therefore
-/// needs no free space, and one copy is always intact.
+/// two copies, one sector of 4 KiB apart, which are updated in place one after the other. An update
+/// therefore needs no free space, and one copy is always intact.
 ///
 /// @param generation incremented on each truncation; a checkpoint entry of another generation is
 ///   invalid
@@ -37,10 +37,10 @@ public record LogMetadata(
   private static final int DELETED_PRODUCERS_TAG = 0;
 
   /// Where the second copy begins.
-  private static final int SECOND_COPY = Folder.BLOCK_BYTES;
+  private static final int SECOND_COPY = Folder.SECTOR_BYTES;
 
   /// The bytes of a file of the newest version: it never grows.
-  private static final int FILE_BYTES = 2 * Folder.BLOCK_BYTES;
+  private static final int FILE_BYTES = 2 * Folder.SECTOR_BYTES;
 
   public LogMetadata(int generation, long startOffset, long journalFloor, RecoveryPoint cut) {
     this(generation, startOffset, journalFloor, cut, false, List.of());

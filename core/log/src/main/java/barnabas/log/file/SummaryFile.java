@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A log directory's files `summaries` and `small-logs` (see docs/format/log.md). Both are tables
-/// that are updated in place: a log has a slot in the first and, while it is small, the block of
-/// the same number in the second. For use inside a disk task.
+/// that are updated in place: a log has a slot in the first and, while it is small, the cell of the
+/// same number in the second. For use inside a disk task.
 public final class SummaryFile {
   public static final String NAME = "summaries";
   public static final String SMALL_LOGS = "small-logs";
@@ -30,11 +30,11 @@ public final class SummaryFile {
   /// The [EndMark] with the number of writes to [#NAME], which has that number after its last slot.
   private static final String END = NAME + ".end";
 
-  /// Divides a sector, so that a power cut tears no slot.
+  /// Divides the 512 bytes that a disk writes atomically, so that a power cut tears no slot.
   private static final int SLOT_BYTES = 256;
 
-  /// A block holds a copy of its slot, and this many bytes of batches.
-  public static final int SMALL_BYTES_MAX = Folder.BLOCK_BYTES - SLOT_BYTES;
+  /// A cell holds a copy of its slot, and this many bytes of batches.
+  public static final int SMALL_BYTES_MAX = Folder.SECTOR_BYTES - SLOT_BYTES;
 
   private static final int MAGIC = 0x4253554d;
   private static final int PIECE_BYTES = 256 << 10;
@@ -73,12 +73,12 @@ public final class SummaryFile {
   /// A change of a slot.
   ///
   /// @param slot null to free it
-  /// @param batches all batches of a small log; null to leave its block as it is
-  /// @param erases whether to zero the block afterwards, so that no deleted record stays there
+  /// @param batches all batches of a small log; null to leave its cell as it is
+  /// @param erases whether to zero the cell afterwards, so that no deleted record stays there
   public record Change(
       int number, @Nullable Slot slot, @Nullable ByteBuffer batches, boolean erases) {}
 
-  /// The first bytes of the batches in a slot's block.
+  /// The first bytes of the batches in a slot's cell.
   public record Range(int number, int bytes) {}
 
   /// Reads all slots. Those that only the file of small logs reaches count as damaged.
@@ -92,8 +92,8 @@ public final class SummaryFile {
         file.close();
       }
     }
-    long blocks = blockCount(folder);
-    while (content.slots.size() < blocks) {
+    long cells = cellCount(folder);
+    while (content.slots.size() < cells) {
       content.damaged.add(content.slots.size());
       content.slots.add(null);
     }
@@ -123,8 +123,10 @@ public final class SummaryFile {
     return EndMark.read(file, file.size() & -SLOT_BYTES);
   }
 
-  public static long blockCount(Folder folder) throws IOException {
-    return folder.exists(SMALL_LOGS) ? LogTasks.sizeOf(folder, SMALL_LOGS) / Folder.BLOCK_BYTES : 0;
+  public static long cellCount(Folder folder) throws IOException {
+    return folder.exists(SMALL_LOGS)
+        ? LogTasks.sizeOf(folder, SMALL_LOGS) / Folder.SECTOR_BYTES
+        : 0;
   }
 
   /// Decodes the content of the file [#NAME].
@@ -150,17 +152,17 @@ public final class SummaryFile {
     }
   }
 
-  /// The valid copies of slots in their blocks, by number. They may be outdated. Of a log that was
+  /// The valid copies of slots in their cells, by number. They may be outdated. Of a log that was
   /// created more than once, only the newest is returned.
   public static Map<Integer, Slot> readCopies(Folder folder, List<Integer> numbers)
       throws IOException {
-    List<ByteBuffer> blocks =
-        readBlocks(folder, 0, numbers.stream().map(each -> new Range(each, SLOT_BYTES)).toList());
+    List<ByteBuffer> cells =
+        readCells(folder, 0, numbers.stream().map(each -> new Range(each, SLOT_BYTES)).toList());
     Map<Uuid, Uuid> topics = new HashMap<>();
     Map<LogId, Integer> newest = new HashMap<>();
     Map<Integer, Slot> copies = new TreeMap<>();
-    for (int i = 0; i < blocks.size(); i++) {
-      Slot copy = decode(SMALL_LOGS, blocks.get(i), topics);
+    for (int i = 0; i < cells.size(); i++) {
+      Slot copy = decode(SMALL_LOGS, cells.get(i), topics);
       if (copy == null) {
         continue;
       }
@@ -177,34 +179,34 @@ public final class SummaryFile {
 
   /// The batches of small logs. Missing bytes are zeros.
   public static List<ByteBuffer> readBatches(Folder folder, List<Range> ranges) throws IOException {
-    return readBlocks(folder, SLOT_BYTES, ranges);
+    return readCells(folder, SLOT_BYTES, ranges);
   }
 
-  private static List<ByteBuffer> readBlocks(Folder folder, int from, List<Range> ranges)
+  private static List<ByteBuffer> readCells(Folder folder, int from, List<Range> ranges)
       throws IOException {
-    List<ByteBuffer> blocks = ranges.stream().map(each -> ByteBuffer.allocate(each.bytes)).toList();
+    List<ByteBuffer> cells = ranges.stream().map(each -> ByteBuffer.allocate(each.bytes)).toList();
     if (!ranges.isEmpty() && folder.exists(SMALL_LOGS)) {
       DiskFile file = folder.open(SMALL_LOGS);
       try {
         for (int i = 0; i < ranges.size(); i++) {
           file.read(
-              (long) ranges.get(i).number * Folder.BLOCK_BYTES + from, blocks.get(i).duplicate());
+              (long) ranges.get(i).number * Folder.SECTOR_BYTES + from, cells.get(i).duplicate());
         }
       } finally {
         file.close();
       }
     }
-    return blocks;
+    return cells;
   }
 
-  /// Durably applies changes, at most one for each slot. A block is synced before its slot is
+  /// Durably applies changes, at most one for each slot. A cell is synced before its slot is
   /// written.
   ///
   /// @return the numbers of the slots that are unchanged for lack of space or file descriptors
   public static Set<Integer> write(Folder folder, List<Change> changes) throws IOException {
     List<Change> sorted = changes.stream().sorted(Comparator.comparingInt(Change::number)).toList();
     Set<Integer> refused = new HashSet<>();
-    new Table(SMALL_LOGS, Folder.BLOCK_BYTES, refused)
+    new Table(SMALL_LOGS, Folder.SECTOR_BYTES, refused)
         .write(folder, sorted.stream().filter(each -> each.batches != null).toList());
     new Table(NAME, SLOT_BYTES, refused)
         .write(folder, sorted.stream().filter(each -> !refused.contains(each.number)).toList());
@@ -213,7 +215,7 @@ public final class SummaryFile {
             .filter(each -> each.erases && !refused.contains(each.number))
             .map(each -> new Change(each.number, null, null, false))
             .toList();
-    new Table(SMALL_LOGS, Folder.BLOCK_BYTES, new HashSet<>()).write(folder, erased);
+    new Table(SMALL_LOGS, Folder.SECTOR_BYTES, new HashSet<>()).write(folder, erased);
     return refused;
   }
 

@@ -105,7 +105,7 @@ final class FrameBuffer {
   /// @param bytes its size with header and padding
   record Frame(JournalEntry entry, Link link, int index, int bytes) {
     boolean isRemainder() {
-      return entry instanceof BlockRemainder;
+      return entry instanceof SectorRemainder;
     }
 
     /// Binds the frame to a group. The checksum is never split, since frames are aligned.

@@ -31,8 +31,8 @@ public final class JournalFormat {
   static final int GROUP_HEAD_BYTES = 64;
   static final int FRAME_HEAD_BYTES = 64;
 
-  /// Two copies of the head, a block each.
-  public static final int HEADS_BYTES = 2 * Folder.BLOCK_BYTES;
+  /// Two copies of the head, a sector each.
+  public static final int HEADS_BYTES = 2 * Folder.SECTOR_BYTES;
 
   static final int FRAME_ALIGNMENT = 8;
 
@@ -60,9 +60,9 @@ public final class JournalFormat {
 
   private JournalFormat() {}
 
-  /// Rounds up to whole blocks.
-  static long blocks(long bytes) {
-    return (bytes + Folder.BLOCK_BYTES - 1) & -Folder.BLOCK_BYTES;
+  /// Rounds up to whole sectors.
+  static long roundUpToSectors(long bytes) {
+    return (bytes + Folder.SECTOR_BYTES - 1) & -Folder.SECTOR_BYTES;
   }
 
   /// The bytes of a frame with its head and padding.
@@ -70,70 +70,70 @@ public final class JournalFormat {
     return FRAME_HEAD_BYTES + ((length + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT);
   }
 
-  /// Writes a head as the one block of `block`.
-  static void putHead(ByteBuffer block, JournalHeader head) {
-    block.clear();
-    for (int i = 0; i < Folder.BLOCK_BYTES; i += Long.BYTES) {
-      block.putLong(i, 0);
+  /// Writes a head as the one sector of `sector`.
+  static void putHead(ByteBuffer sector, JournalHeader head) {
+    sector.clear();
+    for (int i = 0; i < Folder.SECTOR_BYTES; i += Long.BYTES) {
+      sector.putLong(i, 0);
     }
-    block.putInt(0, HEAD_MAGIC);
-    block.putInt(8, head.version());
-    block.putInt(12, head.clean() ? 1 : 0);
-    block.putLong(16, head.generation());
-    block.putLong(24, head.runId());
-    block.putLong(32, head.capacityBytes());
-    block.putLong(40, head.basePosition());
-    block.putLong(48, head.startGroup());
-    block.putLong(56, head.startPosition());
-    block.putInt(64, head.groupBytesMax());
+    sector.putInt(0, HEAD_MAGIC);
+    sector.putInt(8, head.version());
+    sector.putInt(12, head.clean() ? 1 : 0);
+    sector.putLong(16, head.generation());
+    sector.putLong(24, head.runId());
+    sector.putLong(32, head.capacityBytes());
+    sector.putLong(40, head.basePosition());
+    sector.putLong(48, head.startGroup());
+    sector.putLong(56, head.startPosition());
+    sector.putInt(64, head.groupBytesMax());
     if (head.version() != FIRST_VERSION) {
-      block.putInt(68, head.groupVersion());
+      sector.putInt(68, head.groupVersion());
       Writer tags = new Writer();
       tags.unknownTags(head.tags());
-      block.put(TAGS_POSITION, tags.toBuffer(), 0, tags.size());
+      sector.put(TAGS_POSITION, tags.toBuffer(), 0, tags.size());
     }
-    block.putInt(4, crc(new CRC32C(), block, 8, Folder.BLOCK_BYTES - 8));
+    sector.putInt(4, crc(new CRC32C(), sector, 8, Folder.SECTOR_BYTES - 8));
   }
 
   /// Reads the header at `offset`; null if it is corrupt.
   ///
   /// @throws UnknownFormatException if it is intact but has an unsupported version
   static @Nullable JournalHeader head(ByteBuffer buffer, int offset) throws UnknownFormatException {
-    ByteBuffer block = buffer.slice(offset, Folder.BLOCK_BYTES);
+    ByteBuffer sector = buffer.slice(offset, Folder.SECTOR_BYTES);
     boolean valid =
-        block.getInt(0) == HEAD_MAGIC
-            && block.getInt(4) == crc(new CRC32C(), block, 8, Folder.BLOCK_BYTES - 8);
+        sector.getInt(0) == HEAD_MAGIC
+            && sector.getInt(4) == crc(new CRC32C(), sector, 8, Folder.SECTOR_BYTES - 8);
     if (!valid) {
       return null;
     }
-    int version = block.getInt(8);
+    int version = sector.getInt(8);
     UnknownFormatException.check(FILE, version, FIRST_VERSION, SUMMARIES_VERSION);
-    int groupVersion = version == FIRST_VERSION ? GROUP_VERSION : block.getInt(68);
+    int groupVersion = version == FIRST_VERSION ? GROUP_VERSION : sector.getInt(68);
     UnknownFormatException.check(
         FILE + ": a group", groupVersion, GROUP_VERSION, NETWORK_VOLUME_GROUP_VERSION);
     try {
-      JournalHeader head = fields(block, version, groupVersion);
+      JournalHeader head = fields(sector, version, groupVersion);
       return head.isPossible() ? head : null;
     } catch (MalformedMessageException _) {
       return null;
     }
   }
 
-  private static JournalHeader fields(ByteBuffer block, int version, int groupVersion) {
+  private static JournalHeader fields(ByteBuffer sector, int version, int groupVersion) {
     return new JournalHeader(
         version,
         groupVersion,
-        block.getLong(16),
-        block.getLong(24),
-        block.getLong(32),
-        block.getLong(40),
-        block.getLong(48),
-        block.getLong(56),
-        block.getInt(64),
-        block.getInt(12) == 1,
+        sector.getLong(16),
+        sector.getLong(24),
+        sector.getLong(32),
+        sector.getLong(40),
+        sector.getLong(48),
+        sector.getLong(56),
+        sector.getInt(64),
+        sector.getInt(12) == 1,
         version == FIRST_VERSION
             ? List.of()
-            : new Reader(block.slice(TAGS_POSITION, Folder.BLOCK_BYTES - TAGS_POSITION))
+            : new Reader(sector.slice(TAGS_POSITION, Folder.SECTOR_BYTES - TAGS_POSITION))
                 .unknownTags());
   }
 
@@ -266,7 +266,7 @@ public final class JournalFormat {
   /// @param group the group number
   /// @param position the start position in the unbounded stream; the ring stores it modulo its
   ///   capacity
-  /// @param length bytes of header and frames, excluding the padding to whole blocks
+  /// @param length bytes of header and frames, excluding the padding to whole sectors
   /// @param overlapped the number of earlier groups that were not known to be durable when its
   ///   write began
   record GroupHeader(

@@ -11,9 +11,9 @@ import java.util.zip.CRC32C;
 /// Assembles the frames of several loops into the buffers of one direct write. Owned by the
 /// journal's loop, and by its disk task during the write.
 ///
-/// The whole blocks of a long run of frames are written from the pages of the loop that encoded
-/// them. A padding frame before the run makes those blocks coincide with the group's. Only the ends
-/// of such a run, and short runs, are copied.
+/// The whole sectors of a long run of frames are written from the pages of the loop that encoded
+/// them. A padding frame before the run makes those sectors coincide with the group's. Only the
+/// ends of such a run, and short runs, are copied.
 final class JournalGroup {
   /// A run is long from this fraction of the largest group on.
   private static final int LONG_RUNS_PER_GROUP = 32;
@@ -35,7 +35,7 @@ final class JournalGroup {
     this.copies = Folder.alignedBuffer(bytesMax);
     this.longRunBytes =
         gathers
-            ? Math.max(2 * Folder.BLOCK_BYTES, bytesMax / LONG_RUNS_PER_GROUP)
+            ? Math.max(2 * Folder.SECTOR_BYTES, bytesMax / LONG_RUNS_PER_GROUP)
             : Integer.MAX_VALUE;
   }
 
@@ -87,9 +87,9 @@ final class JournalGroup {
     return count;
   }
 
-  /// Completes the group, and returns its buffers: whole, aligned blocks.
+  /// Completes the group, and returns its buffers: whole, aligned sectors.
   List<ByteBuffer> seal(long runId, long number, long position, int overlapped) {
-    while (copies.position() % Folder.BLOCK_BYTES != 0) {
+    while (copies.position() % Folder.SECTOR_BYTES != 0) {
       copies.putLong(0);
     }
     endCopies();
@@ -102,8 +102,8 @@ final class JournalGroup {
 
   /// The size of the padding frame that aligns a frame in the group as it is in its page, or 0.
   private int paddingBefore(Frame frame) {
-    int gap = Math.floorMod(frame.index() - length, Folder.BLOCK_BYTES);
-    return gap == 0 || gap >= JournalFormat.FRAME_HEAD_BYTES ? gap : gap + Folder.BLOCK_BYTES;
+    int gap = Math.floorMod(frame.index() - length, Folder.SECTOR_BYTES);
+    return gap == 0 || gap >= JournalFormat.FRAME_HEAD_BYTES ? gap : gap + Folder.SECTOR_BYTES;
   }
 
   private static int fitting(List<Frame> frames, int bytesMax) {
@@ -125,14 +125,14 @@ final class JournalGroup {
 
   private void add(ByteBuffer slice, boolean inPlace) {
     int size = slice.remaining();
-    int head = inPlace ? Math.min(size, Math.floorMod(-length, Folder.BLOCK_BYTES)) : size;
-    int blocks = (size - head) & -Folder.BLOCK_BYTES;
+    int head = inPlace ? Math.min(size, Math.floorMod(-length, Folder.SECTOR_BYTES)) : size;
+    int sectors = (size - head) & -Folder.SECTOR_BYTES;
     copy(slice, 0, head);
-    if (blocks > 0) {
+    if (sectors > 0) {
       endCopies();
-      parts.add(blocks == size ? slice : slice.slice(head, blocks));
+      parts.add(sectors == size ? slice : slice.slice(head, sectors));
     }
-    copy(slice, head + blocks, size - head - blocks);
+    copy(slice, head + sectors, size - head - sectors);
     length += size;
   }
 
@@ -142,7 +142,8 @@ final class JournalGroup {
 
   private void endCopies() {
     int end = copies.position();
-    Invariant.equal(end % Folder.BLOCK_BYTES, 0, "a part must be whole blocks", "a journal group");
+    Invariant.equal(
+        end % Folder.SECTOR_BYTES, 0, "a part must be whole sectors", "a journal group");
     if (end > copiedFrom) {
       parts.add(copies.slice(copiedFrom, end - copiedFrom));
       copiedFrom = end;

@@ -52,7 +52,7 @@ public record JournalHeader(
 
   /// Whether the values are plausible. The sizes determine how much memory recovery allocates.
   boolean isPossible() {
-    return (capacityBytes | groupBytesMax | basePosition | startPosition) % Folder.BLOCK_BYTES == 0
+    return (capacityBytes | groupBytesMax | basePosition | startPosition) % Folder.SECTOR_BYTES == 0
         && 0 < groupBytesMax
         && groupBytesMax <= JournalSettings.GROUP_BYTES_LIMIT
         && groupBytesMax <= capacityBytes

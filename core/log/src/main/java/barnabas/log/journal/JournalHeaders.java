@@ -16,18 +16,18 @@ public record JournalHeaders(@Nullable JournalHeader first, @Nullable JournalHea
   /// @throws barnabas.world.UnknownFormatException if one is of a version that this release doesn't
   ///   know
   public static JournalHeaders read(DiskFile file) throws IOException {
-    ByteBuffer blocks = Folder.alignedBuffer(JournalFormat.HEADS_BYTES);
-    if (file.read(0, blocks) < JournalFormat.HEADS_BYTES) {
+    ByteBuffer sectors = Folder.alignedBuffer(JournalFormat.HEADS_BYTES);
+    if (file.read(0, sectors) < JournalFormat.HEADS_BYTES) {
       throw new IOException(JournalFormat.FILE + " is truncated");
     }
-    return of(blocks, file.size());
+    return of(sectors, file.size());
   }
 
-  /// @param blocks the beginning of a file of that size
-  static JournalHeaders of(ByteBuffer blocks, long fileBytes) throws IOException {
+  /// @param sectors the beginning of a file of that size
+  static JournalHeaders of(ByteBuffer sectors, long fileBytes) throws IOException {
     return new JournalHeaders(
-        fitting(JournalFormat.head(blocks, 0), fileBytes),
-        fitting(JournalFormat.head(blocks, Folder.BLOCK_BYTES), fileBytes));
+        fitting(JournalFormat.head(sectors, 0), fileBytes),
+        fitting(JournalFormat.head(sectors, Folder.SECTOR_BYTES), fileBytes));
   }
 
   /// The copy with the later generation; null if both are corrupt.

@@ -83,7 +83,7 @@ public final class JournalReplay {
     JournalReplay replay = new JournalReplay(folder, file, head, settings, head.capacityBytes());
     String message = "%s has lost its last %d bytes".formatted(JournalFormat.FILE, missing);
     replay.damages.add(new JournalDamage(message, List.of(), false));
-    fill(file, (head.capacityBytes() - missing) & -Folder.BLOCK_BYTES, head.capacityBytes());
+    fill(file, (head.capacityBytes() - missing) & -Folder.SECTOR_BYTES, head.capacityBytes());
     return replay;
   }
 
@@ -197,7 +197,7 @@ public final class JournalReplay {
       List<DamagedFrame> broken = new ArrayList<>();
       boolean allLegible = group != null && visit(window, group, visitor, broken);
       if (group != null && allLegible && broken.isEmpty()) {
-        endPosition += JournalFormat.blocks(group.length());
+        endPosition += JournalFormat.roundUpToSectors(group.length());
         nextGroup++;
         continue;
       }
@@ -274,7 +274,7 @@ public final class JournalReplay {
         new JournalFormat.GroupHeader(
             head.runId(), nextGroup, endPosition, head.groupBytesMax(), 0);
     return legibleFrame(
-            window.bytes(endPosition, Folder.BLOCK_BYTES), JournalFormat.GROUP_HEAD_BYTES, group)
+            window.bytes(endPosition, Folder.SECTOR_BYTES), JournalFormat.GROUP_HEAD_BYTES, group)
         != null;
   }
 

@@ -20,7 +20,7 @@ public final class JournalRing {
 
   private final DiskFile file;
 
-  private final ByteBuffer block = Folder.alignedBuffer(Folder.BLOCK_BYTES);
+  private final ByteBuffer sector = Folder.alignedBuffer(Folder.SECTOR_BYTES);
 
   /// The buffers of the writes. Only the first is large and gathers, since a file takes one
   /// gathering write at a time. The others are allocated at their first use.
@@ -85,7 +85,8 @@ public final class JournalRing {
     int slot = Integer.numberOfTrailingZeros(~busy);
     Invariant.check(slot < WRITES_MAX, "a write must have a free buffer", head);
     if (slot == slots.size()) {
-      slots.add(new JournalGroup((int) JournalFormat.blocks(head.groupBytesMax() / 8), false));
+      slots.add(
+          new JournalGroup((int) JournalFormat.roundUpToSectors(head.groupBytesMax() / 8), false));
     }
     group = slots.get(slot);
     group.begin(JournalFormat.mask(head.runId(), nextGroup + inFlight.size()));
@@ -108,7 +109,8 @@ public final class JournalRing {
     List<ByteBuffer> parts =
         group.seal(head.runId(), nextGroup + inFlight.size(), position, inFlight.size());
     var write =
-        new Write(slots.indexOf(group), position, JournalFormat.blocks(group.length()), parts);
+        new Write(
+            slots.indexOf(group), position, JournalFormat.roundUpToSectors(group.length()), parts);
     inFlight.addLast(write);
     inFlightBytes += write.bytes;
     return write;
@@ -129,17 +131,17 @@ public final class JournalRing {
 
   /// Writes a head, both copies; durable on return. Blocks.
   public void writeHead(JournalHeader newHead) throws IOException {
-    writeHead(file, block, newHead);
+    writeHead(file, sector, newHead);
   }
 
   /// The same for a ring that is not in use.
   ///
-  /// @param block an aligned buffer of a block
-  public static void writeHead(DiskFile file, ByteBuffer block, JournalHeader head)
+  /// @param sector an aligned buffer of a sector
+  public static void writeHead(DiskFile file, ByteBuffer sector, JournalHeader head)
       throws IOException {
-    JournalFormat.putHead(block, head);
-    file.write(0, block.position(0));
-    file.write(Folder.BLOCK_BYTES, block.position(0));
+    JournalFormat.putHead(sector, head);
+    file.write(0, sector.position(0));
+    file.write(Folder.SECTOR_BYTES, sector.position(0));
   }
 
   /// Adopts a header that has been written.
@@ -182,7 +184,7 @@ public final class JournalRing {
 
   /// Writes zeros into a piece of the ring, or of the file that is to become part of it. Blocks.
   ///
-  /// @return bytes written, a multiple of a block, at most up to `toBytes` of ring
+  /// @return bytes written, a multiple of a sector, at most up to `toBytes` of ring
   static long zeroFill(DiskFile file, long fromBytes, long toBytes) throws IOException {
     int count = (int) Math.min(ZEROS.capacity(), toBytes - fromBytes);
     file.write(JournalFormat.HEADS_BYTES + fromBytes, ZEROS.slice(0, count));

@@ -3,7 +3,7 @@ package barnabas.log.journal;
 import barnabas.world.Folder;
 
 /// The sizes of a journal, in bytes. Those of rings and of the largest group are multiples of the
-/// block size.
+/// sector size.
 ///
 /// @param ringBytesMin the capacity of a new ring
 /// @param ringBytesMax the ring doubles up to this size while it fills faster than files are synced
@@ -31,13 +31,13 @@ public record JournalSettings(
       new JournalSettings(8 << 20, 256 << 20, 1 << 20, 256 << 10);
 
   public JournalSettings {
-    requireBlocks("ringBytesMin", ringBytesMin);
-    requireBlocks("ringBytesMax", ringBytesMax);
-    requireBlocks("groupBytesMax", groupBytesMax);
+    requireSectors("ringBytesMin", ringBytesMin);
+    requireSectors("ringBytesMax", ringBytesMax);
+    requireSectors("groupBytesMax", groupBytesMax);
     long entryWithHeads =
         (long) JournalFormat.GROUP_HEAD_BYTES + JournalFormat.FRAME_HEAD_BYTES + entryBytesMax;
     if (entryBytesMax < 1
-        || JournalFormat.blocks(entryWithHeads) > groupBytesMax
+        || JournalFormat.roundUpToSectors(entryWithHeads) > groupBytesMax
         || ringBytesMin < 4L * groupBytesMax
         || ringBytesMax < ringBytesMin
         || groupBytesMax > GROUP_BYTES_LIMIT) {
@@ -62,9 +62,9 @@ public record JournalSettings(
         ringBytesMin, ringBytesMax, groupBytesMax, entryBytesMax, busyGroupBytes, delayMs);
   }
 
-  private static void requireBlocks(String name, long bytes) {
-    if (bytes < Folder.BLOCK_BYTES || bytes % Folder.BLOCK_BYTES != 0) {
-      throw new IllegalArgumentException(name + " is not a multiple of the block size: " + bytes);
+  private static void requireSectors(String name, long bytes) {
+    if (bytes < Folder.SECTOR_BYTES || bytes % Folder.SECTOR_BYTES != 0) {
+      throw new IllegalArgumentException(name + " is not a multiple of the sector size: " + bytes);
     }
   }
 }

@@ -37,7 +37,7 @@ final class JournalWindow {
   JournalFormat.@Nullable GroupHeader laterGroup(long position, long group, long searchedBytes)
       throws IOException {
     long searchEnd = position + searchedBytes;
-    for (long at = position + Folder.BLOCK_BYTES; at <= searchEnd; at += Folder.BLOCK_BYTES) {
+    for (long at = position + Folder.SECTOR_BYTES; at <= searchEnd; at += Folder.SECTOR_BYTES) {
       JournalFormat.GroupHeader found = groupHeadAt(at);
       if (found != null && found.group() > group) {
         return found;
@@ -53,10 +53,10 @@ final class JournalWindow {
   }
 
   private JournalFormat.@Nullable GroupHeader groupHeadAt(long position) throws IOException {
-    if (position - head.startPosition() + Folder.BLOCK_BYTES > head.capacityBytes()) {
+    if (position - head.startPosition() + Folder.SECTOR_BYTES > head.capacityBytes()) {
       return null;
     }
-    require(position, Folder.BLOCK_BYTES);
+    require(position, Folder.SECTOR_BYTES);
     JournalFormat.GroupHeader found = JournalFormat.groupHead(crc, buffer, (int) (position - from));
     boolean belongsHere =
         found != null
@@ -64,7 +64,7 @@ final class JournalWindow {
             && found.position() == position
             && found.length() >= JournalFormat.GROUP_HEAD_BYTES
             && found.length() <= head.groupBytesMax()
-            && JournalFormat.blocks(found.length())
+            && JournalFormat.roundUpToSectors(found.length())
                 <= head.capacityBytes() - (position - head.startPosition());
     return belongsHere ? found : null;
   }

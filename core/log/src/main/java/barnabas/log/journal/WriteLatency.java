@@ -65,7 +65,7 @@ final class WriteLatency {
 
   /// A bypass halves the bytes, but takes an operation, which costs more on a slower device.
   private int bypassBytesMin() {
-    return settings.entryBytesMax() >= Folder.BLOCK_BYTES
+    return settings.entryBytesMax() >= Folder.SECTOR_BYTES
         ? Math.clamp(
             settings.busyGroupBytes() / 8 * Math.max(1, disk.latencyNanos() / MILLISECOND),
             1,

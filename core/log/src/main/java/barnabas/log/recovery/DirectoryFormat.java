@@ -51,8 +51,8 @@ public final class DirectoryFormat {
       if (newest == null || !heads.areOld()) {
         return false;
       }
-      ByteBuffer block = Folder.alignedBuffer(Folder.BLOCK_BYTES);
-      JournalRing.writeHead(ring, block, newest.upgraded());
+      ByteBuffer sector = Folder.alignedBuffer(Folder.SECTOR_BYTES);
+      JournalRing.writeHead(ring, sector, newest.upgraded());
       return true;
     } finally {
       ring.close();

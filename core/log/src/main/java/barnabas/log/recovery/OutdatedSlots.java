@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// logs. For use inside a disk task.
 record OutdatedSlots(Folder folder) {
 
-  /// The numbers of the slots whose block has a newer copy.
-  List<Integer> behindTheirBlocks(List<@Nullable Slot> slots) throws IOException {
+  /// The numbers of the slots whose cell has a newer copy.
+  List<Integer> behindTheirCells(List<@Nullable Slot> slots) throws IOException {
     List<Integer> all = IntStream.range(0, slots.size()).boxed().toList();
     List<Integer> behind = new ArrayList<>();
     for (Map.Entry<Integer, Slot> copy : SummaryFile.readCopies(folder, all).entrySet()) {

@@ -160,7 +160,7 @@ final class SmallLogFolders implements ReadOnlyView {
     throw ReadOnlyView.refused(path);
   }
 
-  /// @param copied whether the slot is damaged, and this is the copy in its block
+  /// @param copied whether the slot is damaged, and this is the copy in its cell
   private record Found(int number, Slot slot, boolean copied) {
     List<String> paths() {
       return List.of(LogFiles.segment(slot.log(), 0), LogMetadata.path(slot.log()));

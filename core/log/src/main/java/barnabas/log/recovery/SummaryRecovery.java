@@ -32,7 +32,7 @@ final class SummaryRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(SummaryRecovery.class);
   private static final int LOGS_AT_ONCE = 2_048;
 
-  /// So many of the logs without a block get a folder at once, and are then reported as damaged.
+  /// So many of the logs without a cell get a folder at once, and are then reported as damaged.
   private static final int CHECKED_MAX = 100;
 
   private final Folder folder;
@@ -70,7 +70,7 @@ final class SummaryRecovery {
   private void dropOutdated() throws IOException {
     var check = new OutdatedSlots(folder);
     Set<Integer> known = new HashSet<>(damaged);
-    for (int number : check.behindTheirBlocks(slots)) {
+    for (int number : check.behindTheirCells(slots)) {
       slots.set(number, null);
       if (known.add(number)) {
         damaged.add(number);
@@ -154,7 +154,7 @@ final class SummaryRecovery {
               && !recovered.contains(copy.log())
               && numbers.putIfAbsent(copy.log(), number) == null;
       if (copy != null && counts && copy.summary().sizeBytes() > 0) {
-        // The block may not be synced, so it is checked and written again before its slot.
+        // The cell may not be synced, so it is checked and written again before its slot.
         slots.set(number, copy);
         frames.put(number, new ArrayList<>(0));
       } else {
@@ -165,7 +165,7 @@ final class SummaryRecovery {
       LOG.warn("{} slots of {} are damaged or unfinished", damaged.size(), SummaryFile.NAME);
     }
     int missing = 0;
-    for (int number = (int) SummaryFile.blockCount(folder); number < slots.size(); number++) {
+    for (int number = (int) SummaryFile.cellCount(folder); number < slots.size(); number++) {
       Slot slot = slots.get(number);
       if (slot != null
           && slot.isSmall()
@@ -190,7 +190,7 @@ final class SummaryRecovery {
     return highest;
   }
 
-  /// Collects a frame if it belongs to a small log whose block may lack it.
+  /// Collects a frame if it belongs to a small log whose cell may lack it.
   void replay(JournalFrame frame, ByteBuffer payload) {
     Integer number = numbers.get(frame.log());
     Slot slot = number == null ? null : slots.get(number);
@@ -238,9 +238,9 @@ final class SummaryRecovery {
     while (!frames.isEmpty()) {
       List<SummaryFile.Range> some =
           frames.keySet().stream().limit(LOGS_AT_ONCE).map(this::stored).toList();
-      List<ByteBuffer> blocks = SummaryFile.readBatches(folder, some);
+      List<ByteBuffer> cells = SummaryFile.readBatches(folder, some);
       for (int i = 0; i < some.size(); i++) {
-        apply(some.get(i).number(), blocks.get(i), unpacked);
+        apply(some.get(i).number(), cells.get(i), unpacked);
       }
       store();
     }
@@ -287,7 +287,7 @@ final class SummaryRecovery {
     changes.add(new Change(number, slot, batches, false));
   }
 
-  /// Each of these slots and blocks has its disk space, unless it is beyond the end of its file.
+  /// Each of these slots and cells has its disk space, unless it is beyond the end of its file.
   /// There it is free anyway, or that of an empty log whose creation was not completed.
   private void store() throws IOException {
     for (int refused : SummaryFile.write(folder, changes)) {

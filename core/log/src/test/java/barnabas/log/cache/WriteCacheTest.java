@@ -57,7 +57,7 @@ final class WriteCacheTest {
     assertThat(segmentOperations)
         .hasSizeBetween(8, 9)
         .allMatch(write -> write.kind() == Kind.WRITE && write.length() >= FLUSH_BYTES)
-        .allMatch(write -> (write.position() | write.length()) % Folder.BLOCK_BYTES == 0);
+        .allMatch(write -> (write.position() | write.length()) % Folder.SECTOR_BYTES == 0);
   }
 
   /// Full tails that go to the page cache are synced at once, and direct writes are not.

@@ -71,7 +71,7 @@ final class CrashDamage {
     }
     if (isFacts(path) && !flip && owner(path).truncated) {
       // A truncation that no copy tells of is forgotten; the first copy stays.
-      position = Math.max(position, Math.min(size, Folder.BLOCK_BYTES));
+      position = Math.max(position, Math.min(size, Folder.SECTOR_BYTES));
     }
     rig.scenario.report(
         rig, "%s %s at %d of %d".formatted(flip ? "flip" : "cut", path, position, size));

@@ -188,7 +188,7 @@ class UnloadTest extends UnloadFixture {
   }
 
   @Test
-  void aFullDiskStartsWithABlockWhoseSlotWasRefused() {
+  void aFullDiskStartsWithACellWhoseSlotWasRefused() {
     w.start();
     w.crowd();
     w.checkpoint();
@@ -228,7 +228,7 @@ class UnloadTest extends UnloadFixture {
   }
 
   @Test
-  void distantLogsGetTheirBlocksOnlyAfterManyLogsWereUsed() {
+  void distantLogsGetTheirCellsOnlyAfterManyLogsWereUsed() {
     w.start();
     w.crowd();
     List<PartitionLog> logs = new ArrayList<>();
@@ -237,16 +237,16 @@ class UnloadTest extends UnloadFixture {
       logs.add(w.log);
     }
 
-    List<Long> blockCounts = new ArrayList<>();
+    List<Long> cellCounts = new ArrayList<>();
     for (PartitionLog log : logs.subList(0, 33)) {
       w.log = log;
       append("a");
-      blockCounts.add(w.onDisk(SummaryFile::blockCount));
+      cellCounts.add(w.onDisk(SummaryFile::cellCount));
     }
     w.log = logs.getLast();
     append("b");
 
-    assertThat(blockCounts.stream().distinct()).containsExactly(16L, 32L, 100L);
+    assertThat(cellCounts.stream().distinct()).containsExactly(16L, 32L, 100L);
     w.node.cutPower();
     w.node.powerOn();
     w.start();
@@ -297,7 +297,7 @@ class UnloadTest extends UnloadFixture {
   }
 
   @Test
-  void recordsLeaveTheirBlockWithTheirLog() throws IOException {
+  void recordsLeaveTheirCellWithTheirLog() throws IOException {
     crowdedWith("deleted");
     unload();
     assertThat(smallLogs()).contains("deleted");

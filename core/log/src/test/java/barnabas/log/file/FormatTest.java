@@ -94,7 +94,9 @@ class FormatTest {
 
     DiskFile ring = folder.openDurable(JournalFormat.FILE);
     JournalRing.writeHead(
-        ring, Folder.alignedBuffer(Folder.BLOCK_BYTES), tagged(JournalHeaders.read(ring).newest()));
+        ring,
+        Folder.alignedBuffer(Folder.SECTOR_BYTES),
+        tagged(JournalHeaders.read(ring).newest()));
     ring.close();
     return true;
   }

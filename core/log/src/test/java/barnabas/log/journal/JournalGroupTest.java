@@ -29,7 +29,7 @@ final class JournalGroupTest {
     }
   }
 
-  /// The second loop's run follows the first one's at every distance from a block boundary that is
+  /// The second loop's run follows the first one's at every distance from a sector boundary that is
   /// too short for a padding frame, and at the next few.
   @Test
   void paddingFillsEveryGapBetweenTwoRuns() {

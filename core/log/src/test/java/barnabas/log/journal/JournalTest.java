@@ -360,11 +360,11 @@ final class JournalTest {
   void aRingMayHaveAnySizeThatItsFileHas() throws IOException {
     long ringBytes = 8L << 30;
     var head = JournalHeader.fresh(new JournalSettings(ringBytes, ringBytes, 1 << 20, 64 << 10), 1);
-    ByteBuffer blocks = ByteBuffer.allocate(JournalFormat.HEADS_BYTES);
-    JournalFormat.putHead(blocks.slice(0, Folder.BLOCK_BYTES), head);
+    ByteBuffer sectors = ByteBuffer.allocate(JournalFormat.HEADS_BYTES);
+    JournalFormat.putHead(sectors.slice(0, Folder.SECTOR_BYTES), head);
 
-    assertThat(JournalHeaders.of(blocks, blocks.limit() + ringBytes).newest()).isEqualTo(head);
-    assertThat(JournalHeaders.of(blocks, 16 << 20).newest()).isNull();
+    assertThat(JournalHeaders.of(sectors, sectors.limit() + ringBytes).newest()).isEqualTo(head);
+    assertThat(JournalHeaders.of(sectors, 16 << 20).newest()).isNull();
   }
 
   private static long groups(JournalRig rig) {

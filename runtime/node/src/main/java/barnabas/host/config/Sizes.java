@@ -99,7 +99,7 @@ public record Sizes(
     long fitting =
         Math.clamp(diskBytes / JOURNAL_DISK_SHARE, usual.ringBytesMin(), usual.ringBytesMax());
     long bytes = Math.max(4L * usual.groupBytesMax(), settings.number(JOURNAL_KEY, fitting));
-    return bytes - bytes % Folder.BLOCK_BYTES;
+    return bytes - bytes % Folder.SECTOR_BYTES;
   }
 
   /// A directory that does not exist yet will be on the file system of its nearest ancestor.

@@ -48,7 +48,7 @@ public interface FileOptimizations {
   /// that is opened later, so each sync must ask.
   default void checkWriteBacks() throws IOException {}
 
-  /// Grows a file by blocks that are allocated, but not written. Only a hint: the caller checks the
+  /// Grows a file by space that is allocated, but not written. Only a hint: the caller checks the
   /// size.
   default void allocate(Path file, long position, long size) {}
 

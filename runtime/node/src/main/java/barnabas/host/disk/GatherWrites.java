@@ -37,7 +37,7 @@ final class GatherWrites {
     }
   }
 
-  /// Writes the whole blocks that are aligned in memory through `direct`, and the rest through
+  /// Writes the whole sectors that are aligned in memory through `direct`, and the rest through
   /// `cached`, in the order of the file.
   static void writeUncached(
       FileChannel cached, FileChannel direct, long position, List<ByteBuffer> sources)
@@ -50,11 +50,11 @@ final class GatherWrites {
     }
   }
 
-  /// Splits a write into pieces that end at multiples of `pieceBytes` after its first block's
+  /// Splits a write into pieces that end at multiples of `pieceBytes` after its first sector's
   /// start.
   static List<List<ByteBuffer>> split(long position, List<ByteBuffer> sources, int pieceBytes) {
     List<List<ByteBuffer>> pieces = new ArrayList<>(List.of(new ArrayList<>()));
-    int left = pieceBytes - (int) (position % Folder.BLOCK_BYTES);
+    int left = pieceBytes - (int) (position % Folder.SECTOR_BYTES);
     for (ByteBuffer source : sources) {
       while (source.hasRemaining()) {
         if (left == 0) {
@@ -89,12 +89,12 @@ final class GatherWrites {
       int size = source.remaining();
       boolean congruent =
           source.isDirect()
-              && source.alignmentOffset(from, Folder.BLOCK_BYTES) == at % Folder.BLOCK_BYTES;
-      int head = congruent ? Math.min(size, Math.floorMod(-at, Folder.BLOCK_BYTES)) : size;
-      int blocks = (size - head) & -Folder.BLOCK_BYTES;
+              && source.alignmentOffset(from, Folder.SECTOR_BYTES) == at % Folder.SECTOR_BYTES;
+      int head = congruent ? Math.min(size, Math.floorMod(-at, Folder.SECTOR_BYTES)) : size;
+      int sectors = (size - head) & -Folder.SECTOR_BYTES;
       add(runs, source, from, head, false);
-      add(runs, source, from + head, blocks, true);
-      add(runs, source, from + head + blocks, size - head - blocks, false);
+      add(runs, source, from + head, sectors, true);
+      add(runs, source, from + head + sectors, size - head - sectors, false);
       at += size;
     }
     return runs;

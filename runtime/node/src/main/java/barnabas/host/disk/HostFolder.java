@@ -85,14 +85,14 @@ public final class HostFolder implements Folder {
     return disk.file(path, openPastCache(resolve(path)), true);
   }
 
-  /// Some file systems (tmpfs, some network ones) lack O_DIRECT, and some need larger blocks. A
+  /// Some file systems (tmpfs, some network ones) lack O_DIRECT, and some need larger sectors. A
   /// test read detects both. Java's block size comes from the mount table, and is unavailable in a
   /// chroot.
   private FileChannel openPastCache(Path file) throws IOException {
     try {
       FileChannel direct = FileChannel.open(file, DURABLE_DIRECT);
       try {
-        direct.read(Folder.alignedBuffer(BLOCK_BYTES), 0);
+        direct.read(Folder.alignedBuffer(SECTOR_BYTES), 0);
         directIo = true;
         return direct;
       } catch (IOException e) {
@@ -197,7 +197,7 @@ public final class HostFolder implements Folder {
     if (count < SYNCS_AT_ONCE_MIN) {
       Folder.super.syncAll(files, folders);
     } else if (count >= FILE_SYSTEM_SYNC_MIN && means.syncFileSystem(root)) {
-      // Flushes the device's cache, after the last blocks that ext4 writes.
+      // Flushes the device's cache, after the last sectors that ext4 writes.
       syncFolder(root);
     } else {
       inParallel(files, path -> Folder.super.syncAll(List.of(path), List.of()));

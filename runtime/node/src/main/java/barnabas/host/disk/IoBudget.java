@@ -95,7 +95,7 @@ public final class IoBudget {
     return idleNanos;
   }
 
-  /// The size of the calling thread's requests, a multiple of the block size.
+  /// The size of the calling thread's requests, a multiple of the sector size.
   int pieceBytes() {
     return applies() ? pieceBytes(PRIORITY.get()) : 1 << 30;
   }

@@ -30,14 +30,14 @@ final class TransferBuffer {
   synchronized int read(FileChannel direct, long position, ByteBuffer target) throws IOException {
     long at = position;
     while (target.hasRemaining()) {
-      int head = (int) (at % Folder.BLOCK_BYTES);
+      int head = (int) (at % Folder.SECTOR_BYTES);
       int wanted = Math.min(target.remaining(), Math.min(BYTES, budget.pieceBytes()) - head);
       long from = at - head;
-      int blocks = (head + wanted + Folder.BLOCK_BYTES - 1) & -Folder.BLOCK_BYTES;
+      int sectors = (head + wanted + Folder.SECTOR_BYTES - 1) & -Folder.SECTOR_BYTES;
       int count =
           Math.min(
               wanted,
-              budget.spend(blocks, () -> direct.read(memory().slice(0, blocks), from)) - head);
+              budget.spend(sectors, () -> direct.read(memory().slice(0, sectors), from)) - head);
       if (count <= 0) {
         break;
       }
@@ -50,7 +50,7 @@ final class TransferBuffer {
   /// Appends all remaining bytes of `source`.
   synchronized void write(DiskFile file, long position, ByteBuffer source) throws IOException {
     for (long at = position; source.hasRemaining(); ) {
-      int head = (int) (at % Folder.BLOCK_BYTES);
+      int head = (int) (at % Folder.SECTOR_BYTES);
       int count = Math.min(source.remaining(), BYTES - head);
       ByteBuffer piece = memory().slice(head, count).put(0, source, source.position(), count);
       file.writeUncached(at, List.of(piece));

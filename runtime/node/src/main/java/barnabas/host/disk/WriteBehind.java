@@ -126,7 +126,7 @@ final class WriteBehind {
     return piece;
   }
 
-  /// Pieces end at multiples of their size, so that no block is written twice.
+  /// Pieces end at multiples of their size, so that no sector is written twice.
   private Dirty take(File file, int pieceBytes) {
     Dirty range = Objects.requireNonNull(dirty.get(file));
 

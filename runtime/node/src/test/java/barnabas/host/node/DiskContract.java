@@ -243,19 +243,19 @@ abstract class DiskContract extends PortContract {
   }
 
   @Test
-  void aDurableFileTakesWholeBlocksAndGivesThemBack() {
-    ByteBuffer block =
-        Arena.ofAuto().allocate(2L * Folder.BLOCK_BYTES, Folder.BLOCK_BYTES).asByteBuffer();
-    block.put(0, "first".getBytes(UTF_8)).put(Folder.BLOCK_BYTES, "second".getBytes(UTF_8));
+  void aDurableFileTakesWholeSectorsAndGivesThemBack() {
+    ByteBuffer sectors =
+        Arena.ofAuto().allocate(2L * Folder.SECTOR_BYTES, Folder.SECTOR_BYTES).asByteBuffer();
+    sectors.put(0, "first".getBytes(UTF_8)).put(Folder.SECTOR_BYTES, "second".getBytes(UTF_8));
 
     String second =
         done(
             folder -> {
               DiskFile file = folder.openDurable("ring");
-              file.write(Folder.BLOCK_BYTES, block.duplicate());
+              file.write(Folder.SECTOR_BYTES, sectors.duplicate());
               ByteBuffer back =
-                  Arena.ofAuto().allocate(Folder.BLOCK_BYTES, Folder.BLOCK_BYTES).asByteBuffer();
-              file.read(2L * Folder.BLOCK_BYTES, back);
+                  Arena.ofAuto().allocate(Folder.SECTOR_BYTES, Folder.SECTOR_BYTES).asByteBuffer();
+              file.read(2L * Folder.SECTOR_BYTES, back);
               file.close();
               return text(back.position(6));
             });

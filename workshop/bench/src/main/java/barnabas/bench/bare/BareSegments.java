@@ -28,10 +28,10 @@ final class BareSegments {
     this.active = open(folder.resolve("0"), cached);
   }
 
-  /// Appends whole blocks.
+  /// Appends whole sectors.
   ///
   /// @return the number of bytes written
-  int append(ByteBuffer blocks) throws IOException {
+  int append(ByteBuffer sectors) throws IOException {
     if (active.position() >= segmentBytes) {
       sync();
       active.close();
@@ -39,7 +39,7 @@ final class BareSegments {
       Path oldest = folder.resolve(Long.toString(number - RETAINED - 1));
       Thread.ofPlatform().daemon().start(() -> delete(oldest));
     }
-    return active.write(blocks);
+    return active.write(sectors);
   }
 
   void sync() throws IOException {

@@ -15,7 +15,7 @@ import java.util.concurrent.Semaphore;
 /// batches are synced in a journal in groups, and written again to [BareSegments] in pieces of 1
 /// MiB. Large batches are synced in the segments only. The positions are guarded by this object.
 final class BareStore {
-  private static final int BLOCK_BYTES = 4 << 10;
+  private static final int SECTOR_BYTES = 4 << 10;
   private static final int RING_BYTES = 64 << 20;
   private static final int PIECE_BYTES = 1 << 20;
   private static final int JOURNAL_BATCH_BYTES_MAX = 256 << 10;
@@ -25,7 +25,7 @@ final class BareStore {
 
   /// The newest bytes. The journal has them at the same positions.
   private final ByteBuffer ring =
-      ByteBuffer.allocateDirect(RING_BYTES + BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
+      ByteBuffer.allocateDirect(RING_BYTES + SECTOR_BYTES).alignedSlice(SECTOR_BYTES);
 
   private final FileChannel journal;
   private final BareSegments segments;
@@ -38,7 +38,7 @@ final class BareStore {
   private long flushed;
   private boolean journaling;
 
-  /// The bytes after `flushed` that only fill the journal's blocks. Pieces skip as many.
+  /// The bytes after `flushed` that only fill the journal's sectors. Pieces skip as many.
   private long padding;
 
   /// Whether the last batch was large.
@@ -65,7 +65,7 @@ final class BareStore {
 
   /// @return the position after the request
   synchronized long append(ByteBuffer request, int batchBytes) throws InterruptedException {
-    while (end + request.remaining() + BLOCK_BYTES - flushed > RING_BYTES) {
+    while (end + request.remaining() + SECTOR_BYTES - flushed > RING_BYTES) {
       pieceDue.release();
       wait();
     }
@@ -135,10 +135,10 @@ final class BareStore {
         if (!hasPiece()) {
           return;
         }
-        long skipped = padding & -BLOCK_BYTES;
+        long skipped = padding & -SECTOR_BYTES;
         padding -= skipped;
         from = flushed + skipped;
-        to = bypassing ? padEnd() : Math.min(from + PIECE_BYTES, end & -BLOCK_BYTES);
+        to = bypassing ? padEnd() : Math.min(from + PIECE_BYTES, end & -SECTOR_BYTES);
         syncs = bypassing || flushed / RING_BYTES != to / RING_BYTES;
       }
       write(from, to, (bytes, _) -> segments.append(bytes));
@@ -167,7 +167,7 @@ final class BareStore {
   }
 
   private long padEnd() {
-    long bytes = -end & (BLOCK_BYTES - 1);
+    long bytes = -end & (SECTOR_BYTES - 1);
     padding += bypassing ? 0 : bytes;
     end += bytes;
     return end;

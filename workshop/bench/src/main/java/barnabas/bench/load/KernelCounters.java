@@ -8,7 +8,7 @@ public final class KernelCounters {
   private static final double TICKS_PER_SECOND = 100;
 
   /// The unit of `/proc/diskstats`, whatever the device's own sector size.
-  private static final int SECTOR_BYTES = 512;
+  private static final int COUNTER_UNIT_BYTES = 512;
 
   /// The bytes that a block device has transferred since boot.
   public record DeviceBytes(long read, long written) {}
@@ -54,8 +54,8 @@ public final class KernelCounters {
         .map(
             words ->
                 new DeviceBytes(
-                    Long.parseLong(words[5]) * SECTOR_BYTES,
-                    Long.parseLong(words[9]) * SECTOR_BYTES));
+                    Long.parseLong(words[5]) * COUNTER_UNIT_BYTES,
+                    Long.parseLong(words[9]) * COUNTER_UNIT_BYTES));
   }
 
   /// The number of dirty pages at which write-back begins, by `vm.dirty_background_ratio`.

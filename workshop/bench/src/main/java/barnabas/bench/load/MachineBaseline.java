@@ -20,7 +20,7 @@ public final class MachineBaseline {
   /// The figure that a single record's latency is compared with.
   public static final String SYNCED_4_KIB = "synced write of 4 KiB, p50 µs";
 
-  private static final int BLOCK_BYTES = 4 << 10;
+  private static final int SECTOR_BYTES = 4 << 10;
   private static final int FILE_BYTES = 64 << 20;
   private static final int PIECE_BYTES = 1 << 20;
   private static final int MESSAGE_BYTES = 100;
@@ -79,7 +79,7 @@ public final class MachineBaseline {
   }
 
   private static ByteBuffer aligned(int bytes) {
-    return ByteBuffer.allocateDirect(bytes + BLOCK_BYTES).alignedSlice(BLOCK_BYTES).limit(bytes);
+    return ByteBuffer.allocateDirect(bytes + SECTOR_BYTES).alignedSlice(SECTOR_BYTES).limit(bytes);
   }
 
   private Latencies writes(FileChannel channel, ByteBuffer piece) throws IOException {

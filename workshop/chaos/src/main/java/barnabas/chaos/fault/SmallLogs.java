@@ -12,7 +12,7 @@ import org.apache.kafka.common.Uuid;
 /// docs/format/log.md, and shares no code with the broker.
 final class SmallLogs {
   private static final int SLOT_BYTES = 256;
-  private static final int BLOCK_BYTES = 4096;
+  private static final int CELL_BYTES = 4096;
   private static final int MAGIC = 0x4253554d;
   private static final int HEADER_BYTES = 12;
 
@@ -44,7 +44,7 @@ final class SmallLogs {
     byte[] batches = new byte[Math.toIntExact(sizeBytes)];
     if (sizeBytes > 0) {
       try (var file = new RandomAccessFile(directory.resolve("small-logs").toFile(), "r")) {
-        file.seek((long) number * BLOCK_BYTES + SLOT_BYTES);
+        file.seek((long) number * CELL_BYTES + SLOT_BYTES);
         file.readFully(batches);
       }
     }

@@ -12,7 +12,7 @@ import java.util.List;
 /// Lists the frames that the last run wrote to an intact journal. It follows
 /// `docs/format/journal.md`, and shares no code with the replay that it checks.
 final class JournalFrames {
-  private static final int BLOCK_BYTES = 4096;
+  private static final int SECTOR_BYTES = 4096;
 
   // Positions in the journal's head.
   private static final int RUN = 24;
@@ -51,7 +51,7 @@ final class JournalFrames {
 
   private List<Frame> frames() {
     List<Frame> frames = new ArrayList<>();
-    for (int group = 0; group < file.getLong(CAPACITY); group += BLOCK_BYTES) {
+    for (int group = 0; group < file.getLong(CAPACITY); group += SECTOR_BYTES) {
       if (intAt(group) == GROUP_MAGIC && longAt(group + GROUP_RUN) == file.getLong(RUN)) {
         int end = group + intAt(group + GROUP_LENGTH);
         for (int frame = group + GROUP_HEAD_BYTES; frame < end; frame += size(frame)) {

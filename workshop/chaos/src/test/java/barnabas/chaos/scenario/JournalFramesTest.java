@@ -25,7 +25,7 @@ class JournalFramesTest {
 
   @TempDir private Path directory;
 
-  /// A ring of three blocks. The second has a group of an earlier run, the third one of this run.
+  /// A ring of three sectors. The second has a group of an earlier run, the third one of this run.
   @BeforeEach
   void writeJournal() throws IOException {
     ByteBuffer file = ByteBuffer.allocate(RING + 3 * 4096).putLong(24, 7).putLong(32, 3 * 4096);

@@ -113,7 +113,7 @@ final class DiskCoverage implements DiskFaults {
   }
 
   /// Reads a written group's header and first frame, by docs/format/journal.md. A log that bypasses
-  /// the journal leaves a frame that begins with a block of its segment, but not with a batch.
+  /// the journal leaves a frame that begins with a sector of its segment, but not with a batch.
   private void seeGroup(long position) {
     ByteBuffer group;
     try {
@@ -132,10 +132,10 @@ final class DiskCoverage implements DiskFaults {
       count(CoveragePoint.JOURNAL_COMPRESSED);
       return;
     }
-    boolean beginsBlock = frame.getInt(44) > 0 && frame.getInt(44) % Folder.BLOCK_BYTES == 0;
+    boolean beginsSector = frame.getInt(44) > 0 && frame.getInt(44) % Folder.SECTOR_BYTES == 0;
     boolean beginsBatch = frame.getLong(HEADER_BYTES) == frame.getLong(24);
     int length = frame.getInt(60);
-    if (beginsBlock && !beginsBatch && length > 0 && length < Folder.BLOCK_BYTES) {
+    if (beginsSector && !beginsBatch && length > 0 && length < Folder.SECTOR_BYTES) {
       count(CoveragePoint.JOURNAL_BYPASSED);
     }
   }

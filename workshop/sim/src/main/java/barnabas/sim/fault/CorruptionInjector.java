@@ -139,12 +139,12 @@ final class CorruptionInjector {
         ByteBuffer file = rot.bytes(JOURNAL);
         int capacity =
             (int) Math.min(Math.max(file.getLong(32), 0), file.limit() - JOURNAL_HEADS_BYTES);
-        BitSet sole = JournalCopies.soleBlocks(medium, file.slice(JOURNAL_HEADS_BYTES, capacity));
+        BitSet sole = JournalCopies.soleSectors(medium, file.slice(JOURNAL_HEADS_BYTES, capacity));
         for (int i = 0; i < bits; i++) {
           long inRing = world.random().upTo(file.limit() - JOURNAL_HEADS_BYTES - 1);
           if (i == 0 && world.random().chance(20)) {
             rot.flip(JOURNAL, world.random().nextInt(JOURNAL_HEADS_BYTES));
-          } else if (!sole.get((int) (inRing / Folder.BLOCK_BYTES))) {
+          } else if (!sole.get((int) (inRing / Folder.SECTOR_BYTES))) {
             rot.flip(JOURNAL, JOURNAL_HEADS_BYTES + inRing);
           }
         }

@@ -22,30 +22,30 @@ final class JournalCopies {
 
   private JournalCopies() {}
 
-  /// The indexes of the ring's blocks that belong to such groups.
+  /// The indexes of the ring's sectors that belong to such groups.
   ///
   /// @param ring the ring without its headers
-  static BitSet soleBlocks(SimMedium medium, ByteBuffer ring) {
+  static BitSet soleSectors(SimMedium medium, ByteBuffer ring) {
     int size = ring.remaining();
     ByteBuffer twice = ByteBuffer.allocate(2 * size).put(ring.duplicate()).put(ring.duplicate());
-    BitSet blocks = new BitSet();
-    for (int at = 0; at < size; at += Folder.BLOCK_BYTES) {
+    BitSet sectors = new BitSet();
+    for (int at = 0; at < size; at += Folder.SECTOR_BYTES) {
       if (twice.getInt(at) == GROUP_MAGIC) {
         int length = Math.clamp(twice.getInt(at + 32), HEADER_BYTES, size);
         if (hasSoleCopy(medium, twice.slice(at, length))) {
-          for (int part = 0; part < length; part += Folder.BLOCK_BYTES) {
-            blocks.set((at + part) % size / Folder.BLOCK_BYTES);
+          for (int part = 0; part < length; part += Folder.SECTOR_BYTES) {
+            sectors.set((at + part) % size / Folder.SECTOR_BYTES);
           }
         }
       }
     }
-    return blocks;
+    return sectors;
   }
 
   /// The positions of a ring's groups, the newest first.
   static List<Integer> newestGroups(ByteBuffer ring) {
     return IntStream.iterate(
-            0, at -> at + HEADER_BYTES <= ring.limit(), at -> at + Folder.BLOCK_BYTES)
+            0, at -> at + HEADER_BYTES <= ring.limit(), at -> at + Folder.SECTOR_BYTES)
         .filter(at -> ring.getInt(at) == GROUP_MAGIC)
         .boxed()
         .sorted(Comparator.comparingLong(at -> -ring.getLong(at + SEQUENCE_AT)))

@@ -111,7 +111,7 @@ final class RecordCorrupter {
   private void addSmall(int number, SummaryFile.Slot slot, List<Place> places) {
     int size = (int) slot.summary().sizeBytes();
     if (slot.isSmall() && size > 0) {
-      int position = (number + 1) * Folder.BLOCK_BYTES - SummaryFile.SMALL_BYTES_MAX;
+      int position = (number + 1) * Folder.SECTOR_BYTES - SummaryFile.SMALL_BYTES_MAX;
       ByteBuffer bytes = rot.bytes(SummaryFile.SMALL_LOGS).slice(position, size);
       var batches =
           new Batches(LogFiles.segment(slot.log(), 0), SummaryFile.SMALL_LOGS, position, bytes);
@@ -180,7 +180,7 @@ final class RecordCorrupter {
   /// The offsets of a whole segment, or of a batch.
   private record Span(long fromOffset, long toOffset) {}
 
-  /// The batches of a segment, and where they are stored: those of a small log in its block.
+  /// The batches of a segment, and where they are stored: those of a small log in its cell.
   private record Batches(String segment, String path, int position, ByteBuffer bytes) {}
 
   /// A batch in which a bit may be flipped.

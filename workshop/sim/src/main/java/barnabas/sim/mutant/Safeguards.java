@@ -87,7 +87,7 @@ public final class Safeguards {
           late(
               "summaries: replay the journal into small logs",
               gives("log.recovery.SummaryRecovery", "replay", null)),
-          unsynced("summaries: sync a block before its slot", "small-logs").slow(),
+          unsynced("summaries: sync a cell before its slot", "small-logs").slow(),
           unsynced("summaries: sync the slots", "summaries").slow());
 
   private static final List<Safeguard> COMPACTION =

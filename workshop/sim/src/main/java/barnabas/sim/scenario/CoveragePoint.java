@@ -20,7 +20,7 @@ public enum CoveragePoint {
   SEGMENT_DELETED("a segment is deleted"),
   LOG_DELETED("a log is deleted"),
   LOG_LOADED("an unloaded log is loaded from its folder"),
-  SMALL_LOG_LOADED("a small log is read from its block"),
+  SMALL_LOG_LOADED("a small log is read from its cell"),
   SMALL_LOG_REPLAYED("startup replays the journal into a small log"),
   SMALL_LOG_PROMOTED("a small log with records gets a folder"),
   SLOT_DAMAGED("a slot of the summaries is corrupted"),

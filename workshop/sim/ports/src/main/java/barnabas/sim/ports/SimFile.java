@@ -97,8 +97,8 @@ public final class SimFile implements LeasedFile {
     writeChecked(position, all.flip());
   }
 
-  /// As durable as any unsynced write. A direct write into existing blocks could leave readers with
-  /// stale pages, so it is a bug.
+  /// As durable as any unsynced write. A direct write into existing sectors could leave readers
+  /// with stale pages, so it is a bug.
   @Override
   public void writeUncached(long position, List<ByteBuffer> sources) throws IOException {
     if (position < inode.size()) {
@@ -196,10 +196,10 @@ public final class SimFile implements LeasedFile {
   }
 
   private void requireAligned(long position, ByteBuffer source) {
-    if (position % Folder.BLOCK_BYTES != 0
-        || source.remaining() % Folder.BLOCK_BYTES != 0
+    if (position % Folder.SECTOR_BYTES != 0
+        || source.remaining() % Folder.SECTOR_BYTES != 0
         || !source.isDirect()
-        || source.alignmentOffset(source.position(), Folder.BLOCK_BYTES) != 0) {
+        || source.alignmentOffset(source.position(), Folder.SECTOR_BYTES) != 0) {
       throw new IllegalArgumentException("not aligned: " + source + " at " + position);
     }
   }

@@ -108,7 +108,7 @@ final class SimDiskTest {
           folder -> {
             DiskFile ring = folder.openDurable("ring");
             folder.sync("");
-            ring.write(0, block((byte) 'a'));
+            ring.write(0, sector((byte) 'a'));
             return 0;
           });
       node.cutPower();
@@ -118,7 +118,7 @@ final class SimDiskTest {
       inTask(
           node,
           folder -> {
-            folder.openDurable("ring").write(0, block((byte) 'b'));
+            folder.openDurable("ring").write(0, sector((byte) 'b'));
             return 0;
           });
       assertThat(node.processRuns()).isEqualTo(3);
@@ -241,12 +241,12 @@ final class SimDiskTest {
         });
   }
 
-  private static ByteBuffer block(byte fill) {
-    ByteBuffer block = ByteBuffer.allocateDirect(3 * 4096).alignedSlice(4096).limit(4096);
+  private static ByteBuffer sector(byte fill) {
+    ByteBuffer sector = ByteBuffer.allocateDirect(3 * 4096).alignedSlice(4096).limit(4096);
     for (int i = 0; i < 4096; i++) {
-      block.put(i, fill);
+      sector.put(i, fill);
     }
-    return block;
+    return sector;
   }
 
   private static ByteBuffer bytes(String message) {

@@ -4,11 +4,11 @@ import barnabas.log.file.LogId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// A segment's bytes after the whole blocks of a flush. They go to the journal, since a partial
-/// block in the file would split the next write in two. Owned by the log's loop.
+/// A segment's bytes after the whole sectors of a flush. They go to the journal, since a partial
+/// sector in the file would split the next write in two. Owned by the log's loop.
 ///
 /// @param endOffset the offset after the batch that they end
-public record BlockRemainder(
+public record SectorRemainder(
     LogId log,
     long segmentBaseOffset,
     Target target,
