@@ -6,7 +6,7 @@ import barnabas.link.Link;
 import barnabas.link.Links;
 import barnabas.link.Peer;
 import barnabas.link.Service;
-import barnabas.log.producer.DeletedProducers;
+import barnabas.log.producer.ProducerSnapshot;
 import barnabas.replica.Partition;
 import barnabas.replica.model.Placement;
 import barnabas.replica.schema.Delivery;
@@ -77,7 +77,7 @@ class ReplicationLinkTest {
 
     assertThat(highWatermark()).isZero();
     assertThat(corrections)
-        .containsExactly(new Delivery.Correction(1_000, 0, 1, -1, DeletedProducers.NONE));
+        .containsExactly(new Delivery.Correction(1_000, 0, 1, -1, ProducerSnapshot.NONE));
   }
 
   @Test

@@ -6,7 +6,8 @@ import barnabas.log.file.Damage;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
-import barnabas.log.producer.DeletedProducers;
+import barnabas.log.producer.ProducerFiles;
+import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.recovery.LogCut;
 import barnabas.log.recovery.LogRebuild;
 import barnabas.log.recovery.LogRestart;
@@ -96,15 +97,15 @@ final class LogChanges {
     changeNext();
   }
 
-  /// Stores the [DeletedProducers] that a full disk has refused.
+  /// Stores the producers of deleted batches that a full disk has refused.
   void storeProducersIfDue() {
     if (producersUnstored && !changing && cuts == 0) {
       storeProducers();
     }
   }
 
-  /// Stores the [DeletedProducers] for the current start offset, and deletes the segments before
-  /// it.
+  /// Stores the producers of deleted batches for the current start offset, and deletes the segments
+  /// before it.
   void storeProducers() {
     if (state.metadata().startOffset() > 0) {
       moveStart(
@@ -114,7 +115,7 @@ final class LogChanges {
     }
   }
 
-  /// Without [DeletedProducers], a crash loses the producers of unsynced batches, and the fact that
+  /// Without their stored state, a crash loses the producers of unsynced batches, and the fact that
   /// a replica must fetch those of missed batches.
   private long replayableOffset() {
     long synced = state.offsets().synced();
@@ -134,7 +135,7 @@ final class LogChanges {
     LogMetadata previous = state.metadata();
     long before = previous.startOffset();
     long start = Math.max(before, Math.min(offset, state.offsets().safe()));
-    ByteBuffer producers = DeletedProducers.encode(start, state.producers());
+    ByteBuffer producers = ProducerSnapshot.before(start, state.producers());
     LogMetadata facts =
         previous.withStartOffset(start).withDeletedProducers(producers.hasRemaining());
     long firstBase = segments.holding(start).baseOffset();
@@ -148,7 +149,7 @@ final class LogChanges {
             // Otherwise the deleted file would look lost after a crash.
             previous.withDeletedProducers(false).store(folder, state.id());
           }
-          boolean hadSpace = DeletedProducers.write(folder, state.id(), producers);
+          boolean hadSpace = ProducerFiles.storeAtStart(folder, state.id(), producers);
           long covered = hadSpace ? start : replayable;
           if (!hadSpace && deletes) {
             long snapshot = LogTasks.checkpointedSegment(folder, state.id(), facts);
@@ -187,8 +188,8 @@ final class LogChanges {
   /// @param coveredOffset the producer state does not depend on the batches before this offset
   private record StoredProducers(boolean hadSpace, long coveredOffset) {}
 
-  /// Frees space for the [DeletedProducers] and tries again: first from the batches before
-  /// `covered`, then from the write cache's reserve.
+  /// Frees space for the producers of deleted batches and tries again: first from the batches
+  /// before `covered`, then from the write cache's reserve.
   private void makeSpace(long start, long covered, int reserveBytes, Outcome<Long> moved) {
     if (covered > state.metadata().startOffset()) {
       moveStartNow(
@@ -350,7 +351,7 @@ final class LogChanges {
   private LogRebuild truncation(long offset, long floor) {
     LOG.debug("log {}: truncating to offset {}", state.id(), offset);
     if (offset < state.offsets().start()) {
-      return new LogRestart(state.id(), state.metadata(), offset, DeletedProducers.NONE, floor);
+      return new LogRestart(state.id(), state.metadata(), offset, ProducerSnapshot.NONE, floor);
     }
     return within(Math.min(offset, state.offsets().end()), floor);
   }

@@ -12,7 +12,7 @@ import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentExtent;
 import barnabas.log.file.SyncBatch;
 import barnabas.log.producer.AbortedIndex;
-import barnabas.log.producer.DeletedProducers;
+import barnabas.log.producer.ProducerFiles;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.recovery.LogCut;
 import barnabas.log.recovery.LogRebuild;
@@ -245,10 +245,8 @@ public final class MoveAccess {
   }
 
   private static boolean isCopiedAsItIs(String name) {
-    return LogFiles.producersOffset(name) >= 0
-        || LogFiles.abortedOffset(name) >= 0
+    return ProducerFiles.includes(name)
         || name.equals(CompactedFile.NAME)
-        || name.equals(DeletedProducers.NAME)
         || name.equals(PurgedFile.NAME);
   }
 

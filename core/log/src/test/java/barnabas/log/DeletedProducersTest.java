@@ -8,8 +8,9 @@ import barnabas.log.file.Checkpoint;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.RecoveryPoint;
-import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerDecision;
+import barnabas.log.producer.ProducerFiles;
+import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
 import barnabas.record.BatchBuilder;
 import barnabas.record.ControlMarker;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A producer's batch at offset 0 is deleted with its segment, before any checkpoint.
 class DeletedProducersTest {
-  private static final String FILE = LogWorld.LOG.folderName() + "/" + DeletedProducers.NAME;
+  private static final String FILE = LogWorld.LOG.folderName() + "/" + ProducerFiles.DELETED;
 
   private final LogWorld w = LogWorld.calm();
 
@@ -148,7 +149,7 @@ class DeletedProducersTest {
 
     w.restart();
 
-    assertThat(w.medium().list(LogWorld.LOG.folderName())).contains(DeletedProducers.NAME);
+    assertThat(w.medium().list(LogWorld.LOG.folderName())).contains(ProducerFiles.DELETED);
     assertThat(w.log.producers().before(4).missed()).isNotNull();
   }
 
@@ -157,7 +158,7 @@ class DeletedProducersTest {
     killAfterDeletionAndCheckpoint();
     w.medium().lose(FILE);
     w.medium().lose(LogFiles.producers(LogWorld.LOG, 5));
-    denySpaceFor(DeletedProducers.NAME + ".unfinished");
+    denySpaceFor(ProducerFiles.DELETED + ".unfinished");
 
     w.restart();
 
@@ -177,7 +178,7 @@ class DeletedProducersTest {
 
   @Test
   void aFileThatWasLostAfterAResetIsMissed() throws IOException {
-    ByteBuffer producers = DeletedProducers.encode(9, w.log.producers());
+    ByteBuffer producers = ProducerSnapshot.before(9, w.log.producers());
     w.onLoop(() -> w.log.restartAt(9, producers, () -> true, Outcome.of(_ -> {}, LogWorld::fail)));
     w.until(() -> w.log.startOffset() == 9);
     w.node.kill();
@@ -192,7 +193,7 @@ class DeletedProducersTest {
   @Test
   void aFileThatAFullDiskRefusedIsMissedWithoutACheckpoint() throws IOException {
     w.checkpoint();
-    denySpaceFor(DeletedProducers.NAME + ".unfinished");
+    denySpaceFor(ProducerFiles.DELETED + ".unfinished");
     deleteBefore(4);
     w.node.kill();
     w.medium().lose(Checkpoint.NAME);
@@ -229,7 +230,7 @@ class DeletedProducersTest {
     w.medium().lose(Checkpoint.NAME);
     w.medium().lose(FILE);
     w.medium().lose(LogMetadata.path(LogWorld.LOG));
-    denySpaceFor(DeletedProducers.NAME + ".unfinished");
+    denySpaceFor(ProducerFiles.DELETED + ".unfinished");
 
     w.restart();
 
@@ -285,7 +286,7 @@ class DeletedProducersTest {
     w.onLoop(() -> w.log.settings(changing(LogSettings.DEFAULT).flushMessages(1_000).build()));
     w.result(batch(1, 5));
     w.until(() -> w.log.safeOffset() == 6);
-    denySpaceFor(DeletedProducers.NAME);
+    denySpaceFor(ProducerFiles.DELETED);
 
     w.onLoop(
         () ->
@@ -358,12 +359,12 @@ class DeletedProducersTest {
 
   @Test
   void aResetReachesItsOffsetOnlyWithTheProducers() {
-    denySpaceFor(DeletedProducers.NAME);
+    denySpaceFor(ProducerFiles.DELETED);
     w.onLoop(
         () ->
             w.log.restartAt(
                 9,
-                DeletedProducers.encode(9, w.log.producers()),
+                ProducerSnapshot.before(9, w.log.producers()),
                 () -> true,
                 Outcome.of(_ -> {}, LogWorld::fail)));
     w.world.runFor(1_000);
@@ -379,7 +380,7 @@ class DeletedProducersTest {
     w.checkpoint();
     w.fillDisk();
     deleteBefore(4);
-    assertThat(w.medium().list(LogWorld.LOG.folderName())).doesNotContain(DeletedProducers.NAME);
+    assertThat(w.medium().list(LogWorld.LOG.folderName())).doesNotContain(ProducerFiles.DELETED);
 
     w.world.runFor(1_000);
     w.onLoop(() -> w.log.sweep(0, 0));
@@ -434,8 +435,8 @@ class DeletedProducersTest {
 
   @ParameterizedTest
   @CsvSource({
-    "producer.DeletedProducers, write, aRetryIsADuplicateAfterACrash",
-    "producer.DeletedProducers, write, aRetryIsADuplicateAfterATruncation",
+    "producer.ProducerFiles, storeAtStart, aRetryIsADuplicateAfterACrash",
+    "producer.ProducerFiles, storeAtStart, aRetryIsADuplicateAfterATruncation",
     "LogChanges, deletesProducers, aFullDiskStoresTheProducersInTheReserve",
     "LogChanges, storeProducersIfDue, aFullDiskStoresTheProducersAfterTheDeletion",
     "LogChanges, storeProducers, anExpiredProducerIsDroppedBeforeACompaction"

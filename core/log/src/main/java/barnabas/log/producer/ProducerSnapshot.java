@@ -25,14 +25,22 @@ public final class ProducerSnapshot {
   private static final int TRANSACTIONS_SINCE = 3;
   private static final int MISSED_SINCE = 4;
   private static final int STORED_SEQUENCES_TAG = 0;
-  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+
+  /// The bytes of a state without producers.
+  public static final ByteBuffer NONE = ByteBuffer.allocate(0);
 
   private ProducerSnapshot() {}
 
   /// The bytes to be stored of producers as they are at an offset; none if there is nothing to
   /// remember.
   public static ByteBuffer of(long offset, ProducerStates states) {
-    return states.isBlank() ? NOTHING : encode(ChecksummedFile.VERSION, offset, states);
+    return states.isBlank() ? NONE : encode(ChecksummedFile.VERSION, offset, states);
+  }
+
+  /// The bytes of the state without the batches from an offset on. A log that starts at this offset
+  /// needs them, to recognize the retries of earlier batches.
+  public static ByteBuffer before(long offset, ProducerStates states) {
+    return of(offset, states.before(offset));
   }
 
   public static ByteBuffer encode(int version, long offset, ProducerStates states) {

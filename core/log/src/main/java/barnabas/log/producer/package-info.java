@@ -24,7 +24,7 @@
 ///   would count as a duplicate, and be lost.
 /// - A duplicate is answered only when the original is committed, since a fail-over could still
 ///   lose the original.
-/// - [DeletedProducers] stores the state before the log's start offset, so the retry of a deleted
+/// - [ProducerFiles] stores the state before the log's start offset, so the retry of a deleted
 ///   batch is still a duplicate after a replay.
 /// - Clients can obtain any number of producer ids, so the least recently used producers are
 ///   evicted at a limit. A producer with an open transaction is never evicted.

@@ -15,10 +15,7 @@ import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentScan;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.journal.JournalReplay;
-import barnabas.log.producer.AbortedPageDamaged;
-import barnabas.log.producer.DeletedProducers;
-import barnabas.log.producer.ProducerSnapshot;
-import barnabas.log.producer.ProducerStates;
+import barnabas.log.producer.ProducerFiles;
 import barnabas.record.BatchHeader;
 import barnabas.record.RecordSource;
 import barnabas.world.DiskFile;
@@ -150,27 +147,7 @@ public final class LogInspection {
         && EpochFile.read(folder, log) == null) {
       faults.add("epochs: damaged");
     }
-    if (DeletedProducers.isDamaged(folder, log)) {
-      faults.add(DeletedProducers.NAME + ": damaged");
-    }
-    ProducerStates newest = null;
-    for (String name : folder.list(log.folderName())) {
-      long offset = LogFiles.producersOffset(name);
-      if (offset < 0) {
-        continue;
-      }
-      newest = ProducerSnapshot.read(folder, log, offset);
-      if (newest == null) {
-        faults.add(name + ": damaged");
-      }
-    }
-    if (newest != null) {
-      try {
-        newest.ended().aborted().check(folder, log);
-      } catch (AbortedPageDamaged damaged) {
-        faults.add(String.valueOf(damaged.getMessage()));
-      }
-    }
+    faults.addAll(ProducerFiles.faults(folder, log));
     return faults;
   }
 

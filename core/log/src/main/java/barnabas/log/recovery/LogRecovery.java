@@ -15,7 +15,9 @@ import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentExtent;
 import barnabas.log.file.SegmentSwap;
 import barnabas.log.file.SyncBatch;
-import barnabas.log.producer.DeletedProducers;
+import barnabas.log.producer.ProducerFiles;
+import barnabas.log.producer.ProducerRecovery;
+import barnabas.log.producer.ProducerReplay;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
 import barnabas.log.recovery.RecoveryPlan.Producers;
@@ -139,7 +141,7 @@ public final class LogRecovery {
         segments.noteDeletion();
       }
       case MARK_PRODUCERS_UNKNOWN ->
-          DeletedProducers.markOutdated(
+          ProducerFiles.markOutdated(
               folder, log, plan.facts().startOffset(), evidence.files().segments());
       case STORE_FACTS -> {
         plan.facts().store(folder, log);

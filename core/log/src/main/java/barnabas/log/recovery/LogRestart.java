@@ -6,7 +6,7 @@ import barnabas.log.file.LogId;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
-import barnabas.log.producer.DeletedProducers;
+import barnabas.log.producer.ProducerFiles;
 import barnabas.world.Folder;
 import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import java.util.List;
 /// Empties a log and restarts it at an offset, as a follower does when it has no records in common
 /// with its leader.
 ///
-/// @param producers the [DeletedProducers] at the offset
+/// @param producers the state at the offset; see `ProducerSnapshot.before`
 /// @param journalFloor the first journal group that is valid for the log afterwards
 public record LogRestart(
     LogId log, LogMetadata facts, long offset, ByteBuffer producers, long journalFloor)
@@ -32,10 +32,10 @@ public record LogRestart(
     // without them.
     LogTasks.deleteIfThere(folder, log.folderName() + "/" + LogFiles.EPOCHS);
     LogTasks.deleteIfThere(folder, LogFiles.producers(log, offset));
-    if (!DeletedProducers.write(folder, log, producers)) {
+    if (!ProducerFiles.storeAtStart(folder, log, producers)) {
       // Frees space, but does not pass the offset of the stored producers.
       empty(folder, facts.withStartOffset(Math.min(offset, facts.startOffset())));
-      if (!DeletedProducers.write(folder, log, producers)) {
+      if (!ProducerFiles.storeAtStart(folder, log, producers)) {
         throw new ResourceExhaustion.DiskFull(log.folderName());
       }
     }

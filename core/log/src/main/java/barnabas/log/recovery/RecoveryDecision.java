@@ -4,7 +4,7 @@ import barnabas.log.file.Checkpoint;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.RecoveryPoint;
-import barnabas.log.producer.DeletedProducers;
+import barnabas.log.producer.ProducerFiles;
 import barnabas.log.recovery.LogEvidence.State;
 import barnabas.log.recovery.RecoveryPlan.Action;
 import barnabas.log.recovery.RecoveryPlan.Producers;
@@ -136,7 +136,7 @@ final class RecoveryDecision {
       }
     }
     if (facts.startOffset() > storedStart(evidence)) {
-      repairs.add(new Repair(Action.MARK_PRODUCERS_UNKNOWN, DeletedProducers.NAME));
+      repairs.add(new Repair(Action.MARK_PRODUCERS_UNKNOWN, ProducerFiles.DELETED));
     }
     if (!areFactsDurable(evidence, facts)) {
       repairs.add(new Repair(Action.STORE_FACTS, LogFiles.METADATA));
@@ -173,6 +173,7 @@ final class RecoveryDecision {
     return evidence.facts() == State.VALID
         && sources.facts() instanceof LogMetadata.Stored stored
         && stored.whole()
+        && stored.facts().startOffset() == facts.startOffset()
         && (evidence.directory().cleanStop()
             || (sources.newestEntry() instanceof Checkpoint.Entry newest
                 && newest.agreesWith(facts)));

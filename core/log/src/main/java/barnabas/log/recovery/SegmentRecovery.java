@@ -15,6 +15,7 @@ import barnabas.log.file.SegmentExtent;
 import barnabas.log.file.SegmentScan;
 import barnabas.log.file.SyncBatch;
 import barnabas.log.journal.DamagedFrame;
+import barnabas.log.producer.ProducerReplay;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;

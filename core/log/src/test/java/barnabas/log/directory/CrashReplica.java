@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
-import barnabas.log.producer.DeletedProducers;
+import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.repair.Donor;
 import barnabas.log.repair.LogRepair;
 import barnabas.world.Outcome;
@@ -57,7 +57,7 @@ record CrashReplica(CrashRig rig, CrashLog model) implements Donor {
     if (back) {
       log.truncate(offset, () -> true, done);
     } else {
-      log.restartAt(offset, DeletedProducers.NONE, () -> true, done);
+      log.restartAt(offset, ProducerSnapshot.NONE, () -> true, done);
     }
   }
 

@@ -5,7 +5,7 @@ import static barnabas.log.readiness.Readiness.READY;
 import static barnabas.log.readiness.Readiness.SHORT_WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import barnabas.log.producer.DeletedProducers;
+import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.readiness.Need;
 import barnabas.log.readiness.Readiness;
 import barnabas.world.Outcome;
@@ -54,7 +54,7 @@ class ReadinessTest extends UnloadFixture {
     crowdedWith(LARGE);
     unload();
 
-    w.onLoop(() -> w.log.restartAt(7, DeletedProducers.NONE, () -> wanted, noted));
+    w.onLoop(() -> w.log.restartAt(7, ProducerSnapshot.NONE, () -> wanted, noted));
     w.until(() -> !results.isEmpty());
     w.restart();
 
@@ -69,7 +69,7 @@ class ReadinessTest extends UnloadFixture {
     w.onLoop(
         () -> {
           w.log.truncate(0, () -> wanted, noted);
-          w.log.restartAt(7, DeletedProducers.NONE, () -> wanted, noted);
+          w.log.restartAt(7, ProducerSnapshot.NONE, () -> wanted, noted);
           wanted = false;
         });
     w.until(() -> results.size() == 2);

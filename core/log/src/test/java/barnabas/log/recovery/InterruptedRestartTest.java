@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.log.directory.LogWorld;
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.LogFiles;
-import barnabas.log.producer.DeletedProducers;
+import barnabas.log.producer.ProducerSnapshot;
 import barnabas.sim.ports.DiskFaults.Fault;
 import barnabas.sim.ports.DiskFaults.Kind;
 import barnabas.sim.ports.SimTuning;
@@ -27,7 +27,7 @@ class InterruptedRestartTest {
 
   @BeforeEach
   void writeTwoSegments() {
-    w.onLoop(() -> w.log.restartAt(10, DeletedProducers.NONE, () -> true, outcome));
+    w.onLoop(() -> w.log.restartAt(10, ProducerSnapshot.NONE, () -> true, outcome));
     w.until(() -> results.size() == 1);
     w.appendSynced(VALUE);
     w.appendSynced(VALUE);

@@ -112,6 +112,14 @@ class RecoveryDecisionTest {
   }
 
   @Test
+  void factsThatDifferFromTheirFileAreStored() {
+    assertAlways(
+        (each, plan) ->
+            plan.facts().equals(each.facts().content)
+                || plan.repairs().contains(new Repair(Action.STORE_FACTS, LogFiles.METADATA)));
+  }
+
+  @Test
   void aStoredStateOfProducersIsUsedOnlyIfAllLaterBatchesAreThere() {
     assertAlways(
         (_, plan) ->
@@ -130,6 +138,9 @@ class RecoveryDecisionTest {
   void aCrashAfterAnyRepairLeadsToTheSameRecords() {
     assertAlways(
         (each, plan) -> {
+          if (dependsOnTheCleanMark(plan, each)) {
+            return true;
+          }
           for (int count = 0; count <= plan.repairs().size(); count++) {
             RecoveryPlan again = RecoveryDecision.decide(afterCrash(each, plan, count));
             if (again.facts().startOffset() != plan.facts().startOffset()
@@ -140,6 +151,16 @@ class RecoveryDecisionTest {
           }
           return true;
         });
+  }
+
+  /// An emptied log has lost both its entry and its first segment, and nothing but the clean stop
+  /// shows that its other segments are new. A start removes that mark before any repair.
+  private static boolean dependsOnTheCleanMark(RecoveryPlan plan, RecoveryCase each) {
+    return each.cleanStop()
+        && !plan.endUnknown()
+        && plan.facts().wasEmptied()
+        && newestEntries(each).findAny().isEmpty()
+        && !each.evidence().files().segments().contains(plan.facts().startOffset());
   }
 
   /// The evidence that the next start finds after some of a plan's repairs.

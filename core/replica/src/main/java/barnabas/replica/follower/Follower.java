@@ -3,7 +3,7 @@ package barnabas.replica.follower;
 import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
 import barnabas.log.TierAccess;
-import barnabas.log.producer.DeletedProducers;
+import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.readiness.Need;
 import barnabas.log.readiness.Readiness;
 import barnabas.record.RecordBatches;
@@ -396,7 +396,7 @@ public final class Follower {
     Runnable release = memory.hold(log.directory());
     log.restartAt(
         baseOffset,
-        DeletedProducers.encode(baseOffset, log.producers()),
+        ProducerSnapshot.before(baseOffset, log.producers()),
         () -> !stopped,
         afterTruncation(
             () -> {
@@ -436,7 +436,7 @@ public final class Follower {
       LOG.warn(
           "{}: copying the whole log again, since its compaction may rest on lost records",
           log.name());
-      log.restartAt(0, DeletedProducers.NONE, () -> !stopped, afterTruncation(() -> {}));
+      log.restartAt(0, ProducerSnapshot.NONE, () -> !stopped, afterTruncation(() -> {}));
     } else {
       log.truncate(offset, () -> !stopped, afterTruncation(() -> {}));
     }

@@ -1,7 +1,7 @@
 package barnabas.replica.leader;
 
 import barnabas.log.PartitionLog;
-import barnabas.log.producer.DeletedProducers;
+import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.readiness.Need;
 import barnabas.replica.common.IsrRequests;
 import barnabas.replica.common.LocalReplica;
@@ -310,7 +310,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
       stream.end(
           needsProducers(correction)
               ? correction.withProducers(
-                  DeletedProducers.encode(correction.restartOffset(), log.producers()))
+                  ProducerSnapshot.before(correction.restartOffset(), log.producers()))
               : correction);
       return;
     }

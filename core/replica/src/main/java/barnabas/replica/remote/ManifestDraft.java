@@ -1,7 +1,6 @@
 package barnabas.replica.remote;
 
 import barnabas.log.file.EpochHistory;
-import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.replica.schema.Manifest;
 import barnabas.world.Invariant;
@@ -133,7 +132,7 @@ public final class ManifestDraft {
     pages.removeIf(each -> each.endOffset() > end);
     objects.removeIf(each -> each.endOffset() > end);
     epochs.cutFrom(end);
-    next = next.withEndOffset(end).withUnmarked(List.of()).withProducers(DeletedProducers.NONE);
+    next = next.withEndOffset(end).withUnmarked(List.of()).withProducers(ProducerSnapshot.NONE);
     compaction(compaction().withCleanOffset(Math.min(end, compaction().cleanOffset())));
   }
 
@@ -250,7 +249,7 @@ public final class ManifestDraft {
     next = next.withStartOffset(Math.max(offset, next.startOffset()));
     if (offset > next.endOffset()) {
       next =
-          next.withEndOffset(offset).withUnmarked(List.of()).withProducers(DeletedProducers.NONE);
+          next.withEndOffset(offset).withUnmarked(List.of()).withProducers(ProducerSnapshot.NONE);
       epochs.cutFrom(0);
     }
   }

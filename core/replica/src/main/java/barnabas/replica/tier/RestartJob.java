@@ -1,8 +1,8 @@
 package barnabas.replica.tier;
 
 import barnabas.log.AppendResult;
-import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerEntry;
+import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.readiness.Need;
 import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
@@ -41,7 +41,7 @@ final class RestartJob extends TierJob {
     } else if (policy.tiers().continuesRemote()) {
       withManifest(base -> end(appendMarkers(base.manifest())));
     } else if (!policy.tiers().hasRemoteRecords()) {
-      restart(DeletedProducers.NONE);
+      restart(ProducerSnapshot.NONE);
     } else {
       withManifest(
           base -> {

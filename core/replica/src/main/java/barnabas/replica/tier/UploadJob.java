@@ -1,7 +1,6 @@
 package barnabas.replica.tier;
 
 import barnabas.log.TierAccess;
-import barnabas.log.producer.DeletedProducers;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
 import barnabas.log.readiness.Need;
@@ -99,7 +98,7 @@ sealed class UploadJob extends TierJob permits WholeUploadJob {
     Edit edit =
         draft -> {
           draft.deleteBefore(startOffset);
-          draft.append(content, partial ? DeletedProducers.NONE : producers, retention.nowMs());
+          draft.append(content, partial ? ProducerSnapshot.NONE : producers, retention.nowMs());
           if (partial) {
             draft.defer();
             return;

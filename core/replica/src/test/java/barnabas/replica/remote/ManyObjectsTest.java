@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.log.file.EpochHistory;
-import barnabas.log.producer.DeletedProducers;
+import barnabas.log.producer.ProducerSnapshot;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.record.BatchBuilder;
@@ -158,7 +158,7 @@ class ManyObjectsTest {
     draft.append(
         new ObjectContent(
             end - 1, List.of(ObjectContent.Block.of(batch.bytes(), end)), List.of(), EPOCHS),
-        DeletedProducers.NONE,
+        ProducerSnapshot.NONE,
         0);
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.log.CompactionConfig;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.producer.AbortedTransaction;
-import barnabas.log.producer.DeletedProducers;
+import barnabas.log.producer.ProducerSnapshot;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.record.BatchBuilder;
@@ -165,7 +165,7 @@ class RemoteCompactionTest {
               .toList();
       ManifestDraft draft = draft();
       draft.append(
-          new ObjectContent(from, blocks, overlapping, epochs), DeletedProducers.NONE, nowMs);
+          new ObjectContent(from, blocks, overlapping, epochs), ProducerSnapshot.NONE, nowMs);
       remote = draft.store("t", 1, Map.of());
       return true;
     }

@@ -124,7 +124,7 @@ public final class Safeguards {
           soon("detect duplicate batches", gives("log.producer.ProducerEntry", "duplicate", null)),
           soon(
               "remember producers across a restart",
-              gives("log.recovery.ProducerRecovery", "replay", null),
+              gives("log.producer.ProducerRecovery", "replay", null),
               leavesOut("log.producer.ProducerStates", "of", "put", null)),
           soon(
               "allocate each producer id once",

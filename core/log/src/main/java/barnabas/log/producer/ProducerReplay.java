@@ -1,10 +1,7 @@
-package barnabas.log.recovery;
+package barnabas.log.producer;
 
 import barnabas.log.file.LogId;
 import barnabas.log.file.SegmentScan;
-import barnabas.log.producer.AbortedIndex;
-import barnabas.log.producer.DeletedProducers;
-import barnabas.log.producer.ProducerStates;
 import barnabas.record.BatchHeader;
 import barnabas.record.MalformedBatchException;
 import barnabas.record.RecordBatch;
@@ -15,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /// Replays a log's batches into its producer state, and records where batches are missing. For use
 /// inside a disk task.
-final class ProducerReplay {
+public final class ProducerReplay {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerReplay.class);
   private static final int WARNINGS_MAX = 10;
 
@@ -30,7 +27,8 @@ final class ProducerReplay {
   private boolean hasSpace = true;
 
   /// @param offset at which the states are
-  ProducerReplay(Folder folder, LogId log, ProducerStates states, long startOffset, long offset) {
+  public ProducerReplay(
+      Folder folder, LogId log, ProducerStates states, long startOffset, long offset) {
     this.folder = folder;
     this.log = log;
     this.states = states;
@@ -39,7 +37,7 @@ final class ProducerReplay {
   }
 
   /// Applies the scan's current batch.
-  void apply(BatchHeader batch, SegmentScan scan) throws IOException {
+  public void apply(BatchHeader batch, SegmentScan scan) throws IOException {
     reach(batch.baseOffset());
     nextOffset = batch.nextOffset();
     if (!batch.isControl()) {
@@ -60,7 +58,7 @@ final class ProducerReplay {
   }
 
   /// Advances to an offset, and records any skipped batches as missing.
-  void reach(long offset) throws IOException {
+  public void reach(long offset) throws IOException {
     if (offset > nextOffset) {
       lostFrom(nextOffset);
       if (nextOffset < startOffset) {
@@ -73,9 +71,9 @@ final class ProducerReplay {
   }
 
   /// Nothing repairs or fetches the missing batches before the start offset, so their producers
-  /// come from the [DeletedProducers].
+  /// come from `deleted-producers`.
   private void restoreDeleted(long gapEnd) throws IOException {
-    ProducerStates deleted = DeletedProducers.read(folder, log, Math.min(gapEnd, startOffset));
+    ProducerStates deleted = ProducerFiles.read(folder, log, Math.min(gapEnd, startOffset));
     if (deleted != null) {
       states.restoreDeleted(deleted.before(startOffset));
       if (gapEnd > startOffset) {

@@ -1,4 +1,4 @@
-package barnabas.log.recovery;
+package barnabas.log.producer;
 
 import barnabas.log.file.BlockBuilder;
 import barnabas.log.file.BlockFile;
@@ -11,10 +11,6 @@ import barnabas.log.file.LogTasks;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentExtent;
 import barnabas.log.file.SegmentScan;
-import barnabas.log.producer.AbortedPageDamaged;
-import barnabas.log.producer.DeletedProducers;
-import barnabas.log.producer.ProducerSnapshot;
-import barnabas.log.producer.ProducerStates;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
@@ -26,27 +22,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Recovers a log's producer state at an offset: from the snapshot at that offset, or from an older
-/// snapshot and the batches after it, or else from the [DeletedProducers] and all batches. For use
+/// snapshot and the batches after it, or else from `deleted-producers` and all batches. For use
 /// inside a disk task.
-final class ProducerRecovery {
+public final class ProducerRecovery {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProducerRecovery.class);
 
   private final Folder folder;
   private final LogId log;
   private final LogMetadata facts;
-  private final long startOffset;
   private final EpochHistory epochs;
 
-  /// Whether a replay has needed the [DeletedProducers], and could not read them.
+  /// Whether a replay has needed `deleted-producers`, and could not read them.
   private boolean lacksDeleted;
 
   /// @param epochs which epochs wrote the log
-  ProducerRecovery(Folder folder, LogId log, LogMetadata facts, EpochHistory epochs) {
+  public ProducerRecovery(Folder folder, LogId log, LogMetadata facts, EpochHistory epochs) {
     this.folder = folder;
     this.log = log;
     this.facts = facts;
-    this.startOffset = facts.startOffset();
     this.epochs = epochs;
   }
 
@@ -55,13 +49,14 @@ final class ProducerRecovery {
   /// @param snapshots the offsets of the log's snapshots
   /// @param segments the log's segments
   /// @param checkpointed whether a checkpoint has stored a snapshot at the offset
-  ProducerStates at(
+  public ProducerStates at(
       long offset,
       long firstOffset,
       SortedSet<Long> snapshots,
       List<SegmentExtent> segments,
       boolean checkpointed)
       throws IOException {
+    long startOffset = facts.startOffset();
     for (long from : snapshots.tailSet(firstOffset).reversed()) {
       @Nullable ProducerStates states = from > offset ? null : snapshot(from, segments);
       if (states != null) {
@@ -71,14 +66,14 @@ final class ProducerRecovery {
     }
     long replayedFrom = Math.min(firstOffset, startOffset);
     ProducerStates deleted =
-        startOffset == 0 ? null : DeletedProducers.read(folder, log, replayedFrom);
+        startOffset == 0 ? null : ProducerFiles.read(folder, log, replayedFrom);
     // The file is written before the start offset, so after a crash the file may be ahead.
     ProducerStates states = deleted == null ? new ProducerStates() : deleted.before(startOffset);
     // Release 0.3 keeps the producers of deleted batches only in the checkpoint's snapshot.
     lacksDeleted =
         deleted == null
             && replayedFrom > 0
-            && (checkpointed || DeletedProducers.areExpected(folder, log, facts));
+            && (checkpointed || ProducerFiles.areExpected(folder, log, facts));
     if (lacksDeleted) {
       states.missed(0, replayedFrom);
     }
@@ -91,17 +86,18 @@ final class ProducerRecovery {
     return states;
   }
 
-  /// Reconciles the state at the log's end with the [DeletedProducers]. A repair or a truncation
-  /// may delete the snapshots, so an unusable file is replaced now.
+  /// Reconciles the state at the log's end with `deleted-producers`. A repair or a truncation may
+  /// delete the snapshots, so an unusable file is replaced now.
   ///
   /// @return the log's metadata, with the current [LogMetadata#hasDeletedProducers]
-  LogMetadata finish(ProducerStates states) throws IOException {
+  public LogMetadata finish(ProducerStates states) throws IOException {
+    long startOffset = facts.startOffset();
     if (!lacksDeleted) {
-      DeletedProducers.complete(folder, log, facts, states);
+      ProducerFiles.complete(folder, log, facts, states);
     }
     boolean hasDeleted =
         startOffset > 0
-            && (DeletedProducers.read(folder, log, startOffset) != null || replaceDeleted(states));
+            && (ProducerFiles.read(folder, log, startOffset) != null || replaceDeleted(states));
     LogMetadata current = facts.withDeletedProducers(hasDeleted);
     if (hasDeleted != facts.hasDeletedProducers()) {
       try {
@@ -116,9 +112,9 @@ final class ProducerRecovery {
 
   /// Returns whether the log has deleted producers.
   private boolean replaceDeleted(ProducerStates states) throws IOException {
-    ByteBuffer content = DeletedProducers.encode(startOffset, states);
-    if (!DeletedProducers.write(folder, log, content)) {
-      LOG.warn("log {}: the disk is too full to replace {}", log, DeletedProducers.NAME);
+    ByteBuffer content = ProducerSnapshot.before(facts.startOffset(), states);
+    if (!ProducerFiles.storeAtStart(folder, log, content)) {
+      LOG.warn("log {}: the disk is too full to replace {}", log, ProducerFiles.DELETED);
     }
     return content.hasRemaining();
   }
@@ -144,7 +140,7 @@ final class ProducerRecovery {
 
   private void replay(ProducerStates states, long from, long to, List<SegmentExtent> segments)
       throws IOException {
-    ProducerReplay replay = new ProducerReplay(folder, log, states, startOffset, from);
+    ProducerReplay replay = new ProducerReplay(folder, log, states, facts.startOffset(), from);
     for (SegmentExtent segment : segments) {
       if (segment.nextOffset() > from && segment.baseOffset() < to) {
         replay(replay, from, to, segment);
