@@ -9,6 +9,7 @@ import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.config.ConfigRange;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.ConfigType;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.MetricsSubscription;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Broker;
@@ -181,7 +182,7 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
     Verdict refusal = resource(situation, change.resource(), events);
     SortedMap<String, String> before = new TreeMap<>(situation.image().configs(change.resource()));
     SortedMap<String, String> after = new TreeMap<>(before);
-    after.keySet().removeIf(key -> replaceAll && !TierConfigs.isClusterState(key));
+    after.keySet().removeIf(key -> replaceAll && !survivesReplacement(change.resource(), key));
     SortedSet<String> named = new TreeSet<>();
     Configs configs =
         refusal.refused() || change.resource().kind() != ConfigResource.Kind.BROKER
@@ -205,6 +206,14 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
       difference(change.resource(), before, after, events);
     }
     return refusal;
+  }
+
+  /// The legacy AlterConfigs resets each key that it does not name. A tool that only sets another
+  /// config of `_schemas` would so end its compaction, and retention would delete the schemas.
+  private static boolean survivesReplacement(ConfigResource resource, String key) {
+    return TierConfigs.isClusterState(key)
+        || (key.equals("cleanup.policy")
+            && resource.equals(ConfigResource.topic(InternalTopic.SCHEMAS)));
   }
 
   /// @param earlier the events of the request's earlier changes

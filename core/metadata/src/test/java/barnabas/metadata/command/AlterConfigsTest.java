@@ -113,6 +113,19 @@ class AlterConfigsTest {
   }
 
   @Test
+  void replacingAllConfigsOfTheSchemasTopicKeepsItCompacted() {
+    var schemas = ConfigResource.topic("_schemas");
+    rulings.created("_schemas", 1, 1);
+    alter(schemas, "cleanup.policy", SET, "compact");
+    var other = new Change(schemas, List.of(new Operation("segment.ms", SET, "7")));
+
+    rulings.decide(new AlterConfigs(List.of(other), true, false));
+
+    assertThat(rulings.image.configs(schemas))
+        .isEqualTo(Map.of("cleanup.policy", "compact", "segment.ms", "7"));
+  }
+
+  @Test
   void allChangesOfAResourceHappenOrNoneAndOtherResourcesGoTheirWay() {
     Change half =
         new Change(
