@@ -281,7 +281,7 @@ check_rest() {
   both slow_tests other_checks
 }
 
-# Runs the long tests of the modules that match a regular expression.
+# Runs the long tests of the modules whose folders match a regular expression.
 check_long() {
   workshop/needs tests
   begin

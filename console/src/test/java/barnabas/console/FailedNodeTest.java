@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The console while one of three nodes is down.
+@Tag("slow")
 class FailedNodeTest {
   @Test
   void viewsShowWhatIsMissingAndAScanContinuesWhenItIsBack(@TempDir Path folder)

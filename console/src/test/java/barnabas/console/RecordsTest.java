@@ -23,10 +23,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Browsing, searching, sending and exporting records.
+@Tag("slow")
 class RecordsTest {
   @TempDir static Path folder;
   @AutoClose private static SingleNode node;

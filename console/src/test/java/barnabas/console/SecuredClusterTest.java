@@ -23,10 +23,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The console of three nodes with TLS, SASL and ACLs.
+@Tag("slow")
 class SecuredClusterTest {
   private static final String JAAS =
       "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"admin\" password=\"a\""

@@ -29,10 +29,12 @@ import java.util.TreeMap;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Dynamic configs change the listeners of a real broker.
+@Tag("slow")
 class LiveSecurityTest {
   private static final String JAAS = "listener.name.sasl_plaintext.plain.sasl.jaas.config";
   private static final String MODULE =

@@ -49,11 +49,13 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a secured broker in a separate process, with the most verbose logging. All passwords
 /// contain the same word.
+@Tag("slow")
 class SecuredProcessTest {
   private static final String PLANTED = "hunter2";
   private static final String LOGIN =

@@ -14,10 +14,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests dry runs, JSON, units and advice of several commands with one broker.
+@Tag("slow")
 class CommonOptionsTest {
   @TempDir static Path folder;
   @AutoClose private static Broker broker;

@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that a real process replaces itself with the currently installed launcher, unless that one
 /// would fail to start.
+@Tag("slow")
 class SelfRestartTest {
   private static final String UPGRADE = "cluster upgrade --allow-downtime --pause 0s --hold 1m";
 

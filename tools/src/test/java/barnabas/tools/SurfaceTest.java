@@ -29,6 +29,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Model.CommandSpec;
 ///
 /// Additions pass, and belong in the lists from the next release on. At a release, run this test
 /// with `-Dsurface.write=true`, which never removes a line.
+@Tag("slow")
 class SurfaceTest {
   private static final Path LISTS = Path.of("src/test/resources/surface");
   private static final Pattern SAMPLE =

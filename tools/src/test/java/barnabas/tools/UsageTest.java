@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import picocli.CommandLine;
 
 /// Tests the behaviour that all commands share: help with examples, one line and exit code 2 for
 /// wrong arguments, and promptly one line and exit code 1 without a broker.
+@Tag("slow")
 class UsageTest {
 
   static Stream<String> commands() {

@@ -47,10 +47,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests the responses of one broker in a multi-node cluster to clients and administrators. Node 4
 /// is not a voter.
+@Tag("slow")
 class ClusterApisTest {
   private final Nodes nodes = new Nodes(new SimWorld(1), 4);
 

@@ -27,12 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A compacted partition, with the replicas 4 and 5, loses records in an unclean election.
+@Tag("slow")
 final class CompactedDivergenceTest {
   private static final String TOPIC = "prices";
 

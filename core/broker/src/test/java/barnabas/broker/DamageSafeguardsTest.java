@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Mutation tests of the safeguards against damage: without one, a case must fail that passes with
 /// it.
-@Tag("slow")
+@Tag("long")
 final class DamageSafeguardsTest {
   private static final int SEEDS_MAX = 30;
 
@@ -21,9 +21,9 @@ final class DamageSafeguardsTest {
     "log.journal.JournalReplay, lacksGroupsFrom, 1, KILL, journal.ring, OLDER_COPY",
     "log.file.SummaryFile, mayBeOutdated, 3, STOP, summaries, OLDER_COPY",
     "log.recovery.SummaryRecovery, isLoadedBy, 1, KILL, summaries, OLDER_COPY",
-    "log.recovery.LogSources, isAhead, 1, POWER_CUT, LOG/facts, MISSING",
+    "log.recovery.LogSources, isSlotNewer, 1, POWER_CUT, LOG/facts, MISSING",
     "log.recovery.EpochRecovery, isOlder, 3, STOP, LOG/epochs, OLDER_COPY",
-    "log.recovery.LogSources, areFactsOlder, 3, STOP, LOG/, OLDER_COPY",
+    "log.recovery.LogSources, raise, 3, STOP, LOG/, OLDER_COPY",
     "log.file.LogSummary, restoreLastEpoch, 3, STOP, small-logs, OLDER_COPY"
   })
   void damageRevealsAMissingSafeguard(

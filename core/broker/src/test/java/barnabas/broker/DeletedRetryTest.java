@@ -22,12 +22,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A producer retries a batch that the leader can't read, because it is deleted or damaged.
+@Tag("slow")
 final class DeletedRetryTest {
   private final LostQuorum cluster =
       new LostQuorum(1, 5, Map.of("min.insync.replicas", "1", "log.segment.bytes", "1048576"));

@@ -19,12 +19,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests that the response to a completely failed request has its error codes where kafka-clients
 /// puts them. kafka-clients parses the responses of a broker that rejects everything, and must
 /// count as many errors as in its own error response to the same request.
+@Tag("slow")
 class ErrorAnswersTest {
   private static final int TRIES = 30;
 

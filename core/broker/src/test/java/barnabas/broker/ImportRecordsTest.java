@@ -31,11 +31,13 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Batches of another log on three brokers.
+@Tag("slow")
 class ImportRecordsTest {
   private static final String TOPIC = "flights";
   private static final long FAR_OFFSET = 5_000_000_000L;

@@ -17,10 +17,12 @@ import barnabas.wire.ProduceResponse;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that a broker tracks its groups' lag and detects the groups that are about to lose records
 /// to retention, over hours of simulated time.
+@Tag("slow")
 class LagWatchTest {
   private static final long MINUTE_MS = 60_000;
   private static final long HOUR_MS = 60 * MINUTE_MS;

@@ -17,11 +17,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// An unclean election or damage makes the transaction coordinator lose a producer's last epoch.
+@Tag("slow")
 final class LostProducerEpochTest {
   private static final String STATE = "__transaction_state";
 

@@ -30,10 +30,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that the broker's memory per client is bounded, however much clients announce, send,
 /// request or leave unread, and that other clients are served meanwhile.
+@Tag("slow")
 class MemoryTest {
   private static final long REQUEST_BYTES_MAX = 4 << 20;
   private static final SessionLimits LIMITS =

@@ -7,11 +7,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs seeds of [OperatorRun]. `-Dbarnabas.operators=` and `-Dbarnabas.firstSeed=` select them.
+@Tag("slow")
 class OperatorSeedsTest {
   private static final long SEEDS = Long.getLong("barnabas.operators", 4);
   private static final SortedMap<String, Long> COVERAGE = new TreeMap<>();

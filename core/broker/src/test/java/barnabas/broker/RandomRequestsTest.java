@@ -16,12 +16,14 @@ import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseMessage;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests random well-formed requests in random order. Each is answered or closes only its own
 /// connection, no exception escapes from a loop (the simulated world would rethrow it here), and
 /// another client is served throughout.
+@Tag("slow")
 class RandomRequestsTest {
   private static final int REQUESTS = 400;
 

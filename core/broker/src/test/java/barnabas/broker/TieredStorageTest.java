@@ -14,11 +14,13 @@ import barnabas.wire.FetchResponse;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tiered topics as clients see them.
+@Tag("slow")
 class TieredStorageTest {
   @Test
   void recordsAreReadFromTheStoreAfterTheirSegmentsAreDeleted() {

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Tests many group members that join, leave and crash while records are written and the broker
 /// loses power. In the end every partition has one owner and no record was skipped, because no
 /// member commits undelivered records.
+@Tag("slow")
 class GroupCrowdTest {
 
   private static final int PARTITIONS = 3;

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests a consumer with topics that do not exist yet, are deleted, and are recreated with the same
 /// name. It reads all of a new topic, and ignores the old topic's committed offsets.
+@Tag("slow")
 class TopicChangesTest {
 
   private static final TopicPartition ZERO = new TopicPartition("t", 0);

@@ -7,12 +7,14 @@ import barnabas.wire.ErrorCode;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests that decompression stops at the size limit, and that no array is allocated for a size that
 /// a header merely claims.
+@Tag("slow")
 class DecompressionBombTest {
 
   private static final int BOMB_BYTES = 80 << 20;

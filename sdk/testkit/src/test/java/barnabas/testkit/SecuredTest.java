@@ -9,9 +9,11 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A broker and a cluster with TLS, logins and ACLs.
+@Tag("slow")
 class SecuredTest {
   @Test
   void aUserSeesWhatIsAllowedUntilTheBrokerIsCleared() throws Exception {

@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `transactions`, and the other commands where there are markers, aborted and open transactions.
+@Tag("slow")
 public class TransactionsCommandTest {
 
   private static final String COMMITTED = "consume t --isolation-level read_committed";

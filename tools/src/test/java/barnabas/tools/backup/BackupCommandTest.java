@@ -27,9 +27,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `backup` and `restore` with a folder. `workshop/trials/backup_under_load.py` uses S3.
+@Tag("slow")
 class BackupCommandTest extends TwoClusters {
   @Test
   void anEncryptedBackupRestoresRecordsGroupsUsersAndSettings() throws IOException {

@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Only the cluster that made the last backup adds to it, and pruning deletes only what it
 /// understands.
+@Tag("slow")
 class BackupOwnerTest extends BackupFixture {
   private static final String COPY = "does not know the last backup";
 

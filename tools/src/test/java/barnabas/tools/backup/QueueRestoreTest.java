@@ -10,11 +10,13 @@ import barnabas.tools.transfer.Endpoint;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Queues and their dead letters after a restore or an import.
+@Tag("slow")
 class QueueRestoreTest extends BackupFixture {
   private static final String RESEND = "queues resend q --all --execute";
 

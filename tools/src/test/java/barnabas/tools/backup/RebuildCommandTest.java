@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RebuildCommandTest extends TieredClusters {
   private static final String AUTHORIZER = "authorizer.class.name";
   private static final String STANDARD = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";

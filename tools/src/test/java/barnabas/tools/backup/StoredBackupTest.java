@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Restores the stored backup of each version and release. A stored backup is never changed.
+@Tag("slow")
 class StoredBackupTest extends TwoClusters {
   @Test
   void version1IsRestoredWhole() throws IOException {

@@ -14,11 +14,13 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Copies, restores and reused ids, with the commands that an operator runs.
+@Tag("slow")
 class TakeOverCommandTest extends TieredClusters {
   private static final String NOT_THE_OWNER = "This cluster is not the owner";
 

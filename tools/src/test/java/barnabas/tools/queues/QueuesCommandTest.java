@@ -11,10 +11,12 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `queues` and `consume --queue` with a real broker.
+@Tag("slow")
 class QueuesCommandTest {
   @TempDir static Path folder;
   @AutoClose private static Broker broker;

@@ -28,10 +28,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `produce` and `consume` with the schemas of a real registry.
+@Tag("slow")
 class EncodedRecordsTest {
   private static final String ORDER = json("{'id':1,'note':'a'}");
 

@@ -23,10 +23,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The broker that `secure` sets up, used by the tools and by the Java client.
+@Tag("slow")
 class SecuredBrokerTest {
 
   @TempDir static Path temporary;

@@ -32,6 +32,7 @@ class ChaosTest {
   }
 
   @Test
+  @Tag("long")
   void transactionsOfBothProtocolsHoldWhileBrokerAndClientsAreKilled() throws Exception {
     Statistics figures = holds("TRANSACTIONS", 5);
 
@@ -42,6 +43,7 @@ class ChaosTest {
 
   /// One cluster gets all faults, since its start and its final checks take most of the time.
   @Test
+  @Tag("long")
   void aClusterGoesOnThroughFaultsOfProcessNetworkAndDiskAndItsReplicasEndTheSame()
       throws Exception {
     boolean privileged = hasNamespacesAndLoopDevices();

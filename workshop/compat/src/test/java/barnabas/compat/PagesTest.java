@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Proves that pages of the documentation are true: their commands are run in order, and each block
 /// prints the lines that the page says it prints.
-@Tag("slow")
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class PagesTest {
 

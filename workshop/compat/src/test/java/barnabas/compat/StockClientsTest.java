@@ -10,9 +10,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -25,11 +28,34 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class StockClientsTest {
 
+  /// Most other clients are built on one of these two.
+  private static final Set<String> MAIN = Set.of("java-4.4.0", "librdkafka");
+
+  /// This suite alone starts eight clients.
+  private static final String SHAPES = "shapes";
+
   @TestFactory
-  Stream<DynamicContainer> quickSuites() {
+  Stream<DynamicContainer> mainClients() {
+    return quickSuites(MAIN::contains);
+  }
+
+  @TestFactory
+  @Tag("slow")
+  Stream<DynamicContainer> otherClients() {
+    return quickSuites(name -> !MAIN.contains(name) && !name.equals(SHAPES));
+  }
+
+  @TestFactory
+  @Tag("long")
+  Stream<DynamicContainer> shapesOfLogs() {
+    return quickSuites(SHAPES::equals);
+  }
+
+  private static Stream<DynamicContainer> quickSuites(Predicate<String> names) {
     String only = System.getProperty("compat.suites", "");
     return Suites.all().stream()
         .filter(suite -> suite.pace() == Suite.Pace.QUICK && suite.name().contains(only))
+        .filter(suite -> names.test(suite.name()))
         .map(
             suite ->
                 DynamicContainer.dynamicContainer(

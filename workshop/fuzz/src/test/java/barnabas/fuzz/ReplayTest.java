@@ -7,9 +7,11 @@ import java.io.File;
 import java.nio.file.Files;
 import java.util.Objects;
 import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
 class ReplayTest {
   @ParameterizedTest
   @EnumSource

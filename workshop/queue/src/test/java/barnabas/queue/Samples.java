@@ -1,12 +1,12 @@
 package barnabas.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.nio.file.Path;
-import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -35,11 +35,11 @@ class Samples {
 
   @Test
   void assumes() {
-    assumeTrue(false, "kcat is missing");
+    abort("kcat is missing");
   }
 
   @Test
-  @Disabled("flaky")
+  @EnabledIfSystemProperty(named = "absent", matches = ".*", disabledReason = "flaky")
   void isDisabled() {
     throw new AssertionError("wrong");
   }

@@ -49,7 +49,7 @@ class TestRunTest {
 
     assertThat(root.resolve("skipped"))
         .content()
-        .contains("Samples#assumes: kcat is missing", "Samples#isDisabled: flaky");
+        .contains("Samples#assumes: kcat is missing", "Samples#isDisabled: ", "flaky");
     assertThat(root.resolve("m.out")).content().contains("a line");
   }
 

@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests a file written by a later release: the broker refuses to start, names the file, and
 /// changes nothing.
+@Tag("slow")
 class UnknownVersionTest {
 
   @TempDir Path folder;

@@ -32,6 +32,7 @@ class UnfinishedTest {
           "ScriptedSql", "plays a query that has no rows within the caller's timeout",
           "StoredWorkload", "lets a segment of an earlier release age by the machine's clock",
           "ChaosTest", "reports the faults that it skips on a machine without root",
+          "Samples", "shows that the test queue reports a skipped test",
           "Release", "skips in a clone without history, which ./check counts as a failure in CI");
 
   /// A test that has to wait for another process uses `Wait.poll`, which has a timeout.

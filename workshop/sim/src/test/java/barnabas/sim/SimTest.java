@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 
 /// Tests over many seeds that the product's guarantees hold through crashes, power cuts, broken,
 /// full and slow disks and network faults, and that a run depends only on its seed.
-@Tag("slow")
 @Tag("simulator")
 final class SimTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 200);
@@ -31,6 +30,8 @@ final class SimTest {
   /// The same in each run; those of a longer one come from all over their range.
   private static final int FIRST_SEEDS = 200;
 
+  private static final int FEW_SINGLE_NODES = 24;
+  private static final int FEW_CLUSTERS = 6;
   private static final int EMPTY_DISKS = 10;
   private static final int CLUSTERS = 40;
   private static final int SECURED = 3;
@@ -39,9 +40,23 @@ final class SimTest {
   private static final int MIXED = 12;
   private static final int TIERED = 3;
 
+  /// The long tests run enough seeds to meet every fault.
   @Test
-  void everyPromiseHoldsAndEveryFaultIsMet() {
+  @Tag("slow")
+  void singleNodesAndClustersKeepEveryPromiseInTheirFirstSeeds() {
+    LongStream seeds =
+        LongStream.concat(
+            LongStream.range(0, FEW_SINGLE_NODES).map(SimTest::seed),
+            LongStream.range(0, FEW_CLUSTERS).map(index -> Seeds.CLUSTERS.first() + index));
 
+    RunStatistics tally = play(LongStream.of(seeds.toArray()));
+
+    assertThat(tally.counts()).isNotEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  void everyPromiseHoldsAndEveryFaultIsMet() {
     LongStream first =
         LongStream.concat(
             LongStream.range(0, Math.min(SEEDS, FIRST_SEEDS)).map(SimTest::seed), withEmptyDisks());
@@ -53,6 +68,7 @@ final class SimTest {
   }
 
   @Test
+  @Tag("long")
   void clustersKeepEveryPromiseThroughElectionsAndTruncations() {
     RunStatistics tally =
         play(LongStream.range(0, CLUSTERS).map(index -> Seeds.CLUSTERS.first() + index));
@@ -66,6 +82,7 @@ final class SimTest {
   }
 
   @Test
+  @Tag("long")
   void clustersKeepEveryPromiseWhileTheyGrowMoveAndAreUpgraded() {
     RunStatistics tally =
         play(LongStream.range(0, OPERATIONS).map(index -> Seeds.OPERATIONS.first() + index));
@@ -80,6 +97,7 @@ final class SimTest {
   }
 
   @Test
+  @Tag("slow")
   void securedClustersKeepEveryPromiseAndLetNoStrangerIn() {
     RunStatistics tally =
         play(LongStream.range(0, SECURED).map(index -> Seeds.SECURITY.first() + index));
@@ -96,6 +114,7 @@ final class SimTest {
   }
 
   @Test
+  @Tag("slow")
   void clustersWithMixedFeaturesKeepEveryPromise() {
     RunStatistics tally =
         play(LongStream.range(0, MIXED).map(index -> Seeds.MIXED.first() + index));
@@ -112,6 +131,7 @@ final class SimTest {
   }
 
   @Test
+  @Tag("slow")
   void tieredTopicsKeepEveryPromise() {
     RunStatistics tally =
         play(LongStream.range(0, TIERED).map(index -> Seeds.FIRST_TIERED + index));
@@ -135,16 +155,19 @@ final class SimTest {
   }
 
   @Test
+  @Tag("slow")
   void aCoordinatorDoesNotSpinWhenATransactionTimesOutOnAFullDisk() {
     assertThat(Run.play(ScenarioGenerator.generate(2888724725L), Build.SOUND, 0).passed()).isTrue();
   }
 
   @Test
+  @Tag("slow")
   void aResponseToAClosingConnectionIsReleasedOnce() {
     assertThat(Run.play(ScenarioGenerator.generate(1095704264L), Build.SOUND, 0).passed()).isTrue();
   }
 
   @Test
+  @Tag("slow")
   void theSameSeedGivesTheSameTrace() {
     for (long seed : oneOfEachKind(100)) {
       RunResult first = Run.play(ScenarioGenerator.generate(seed), Build.SOUND, 0);
@@ -154,6 +177,7 @@ final class SimTest {
   }
 
   @Test
+  @Tag("long")
   void theSameSeedGivesTheSameTraceInAnotherProcess() throws IOException {
     for (long seed : oneOfEachKind(105)) {
       RunResult here = Run.play(ScenarioGenerator.generate(seed), Build.SOUND, 0);

@@ -79,13 +79,21 @@ record LogSources(
 
   private int highestGeneration() {
     int highest = facts == null ? Integer.MIN_VALUE : facts.facts().generation();
-    highest = checkpoint == null ? highest : Math.max(highest, checkpoint.generation());
-    return slot == null ? highest : Math.max(highest, slot.generation());
+    return raise(raise(highest, checkpoint), slot);
+  }
+
+  private static int raise(int generation, Checkpoint.@Nullable Entry entry) {
+    return entry == null ? generation : Math.max(generation, entry.generation());
   }
 
   private static Checkpoint.@Nullable Entry newer(
       Checkpoint.@Nullable Entry checkpoint, Checkpoint.@Nullable Entry slot) {
-    return slot != null && (checkpoint == null || isAhead(slot, checkpoint)) ? slot : checkpoint;
+    return isSlotNewer(checkpoint, slot) ? slot : checkpoint;
+  }
+
+  private static boolean isSlotNewer(
+      Checkpoint.@Nullable Entry checkpoint, Checkpoint.@Nullable Entry slot) {
+    return slot != null && (checkpoint == null || isAhead(slot, checkpoint));
   }
 
   /// Within a generation all four values only rise, so one that is higher shows the later entry.

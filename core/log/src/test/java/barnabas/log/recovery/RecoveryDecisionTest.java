@@ -11,12 +11,15 @@ import barnabas.log.recovery.RecoveryCase.Listing;
 import barnabas.log.recovery.RecoveryPlan.Action;
 import barnabas.log.recovery.RecoveryPlan.Producers;
 import barnabas.log.recovery.RecoveryPlan.Repair;
+import barnabas.sim.ports.Mutant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Checks the rules of recovery in every [RecoveryCase].
 class RecoveryDecisionTest {
@@ -151,6 +154,19 @@ class RecoveryDecisionTest {
           }
           return true;
         });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LogSources, areFactsOlder, theLogContinuesInTheHighestGenerationThatAnySourceHas",
+    "LogSources, isAhead, theAcknowledgedEndCoversWhatAnySourceHasSeenAcknowledged",
+    "LogSources, isBeforeCut, theRecoveryPointIsNeverInASegmentThatCompactionMayHaveRewritten",
+    "RecoveryDecision, hasBegunAgain, aSegmentWithReadableOffsetsIsDeletedOnlyIfItIsFromBeforeTheLogWasEmptied"
+  })
+  void aRuleFailsWithoutItsSafeguard(String type, String method, String rule) throws Exception {
+    Object mutant = new Mutant("log.recovery." + type, method, "log").create(getClass());
+
+    assertThat(Mutant.fails(mutant, rule)).isTrue();
   }
 
   /// An emptied log has lost both its entry and its first segment, and nothing but the clean stop

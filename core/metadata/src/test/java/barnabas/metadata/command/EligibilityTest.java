@@ -22,11 +22,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks the election rules against a model of each replica's records. Brokers act on stale
 /// images, their requests arrive late, and they restart in any order, in some runs with data loss.
 /// In half of the runs the partition is reassigned continually.
+@Tag("slow")
 class EligibilityTest {
   private static final int SEEDS = 150;
   private static final int STEPS = 1_000;

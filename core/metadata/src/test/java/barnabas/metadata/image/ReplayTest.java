@@ -22,12 +22,14 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that replay reproduces the live state. Random commands of every kind run against a
 /// controller that takes a snapshot every few entries, and the node is killed or loses power at
 /// random. The recovered image must hold every acknowledged change, and equal the last committed
 /// image unless entries were in flight.
+@Tag("slow")
 class ReplayTest {
   private static final int SEEDS = 120;
   private static final int LIVES = 5;

@@ -17,11 +17,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A partition with many objects of one record each, whose timestamp is its offset.
+@Tag("slow")
 class ManyObjectsTest {
   private static final RemotePrefix PREFIX =
       new RemotePrefix("c", new PartitionId(new Uuid(1, 1), 0));

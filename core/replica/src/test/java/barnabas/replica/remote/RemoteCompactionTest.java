@@ -27,9 +27,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares compacted objects with a model of their keys, after each step of each pass.
+@Tag("slow")
 class RemoteCompactionTest {
   private static final CompactionConfig CONFIG =
       CompactionConfig.ON.withDirtyRatioMin(0).withDeleteRetentionMs(50);

@@ -8,8 +8,10 @@ import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /// Runs the ports' contract tests against the simulated implementations.
+@Tag("slow")
 class SimPortsTest {
 
   private static final class SimRig implements Rig {

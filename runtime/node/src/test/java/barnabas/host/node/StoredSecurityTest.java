@@ -13,9 +13,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Dynamic TLS and SASL configs on the listeners of one node of a cluster, which is not started.
+@Tag("slow")
 class StoredSecurityTest {
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
   private static final Authority OLD = Authority.create("CN=authority");

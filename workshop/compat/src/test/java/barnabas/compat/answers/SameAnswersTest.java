@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// Apache Kafka's responses are recorded. `./check clients answers` asks a running Apache Kafka
 /// instead and records them again, which is needed after a change of the scripts or of the served
 /// versions.
-@Tag("slow")
+@Tag("long")
 class SameAnswersTest {
   /// The recordings do not have the text of error messages.
   private static final boolean COMPARES_TEXT = Boolean.getBoolean("answers.words");

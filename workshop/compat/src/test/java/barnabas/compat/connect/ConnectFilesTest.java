@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Kafka Connect as the built broker runs it, with Kafka's file connectors. It is one story, since
 /// each start of a worker takes seconds.
-@Tag("slow")
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 public class ConnectFilesTest {
   public static final String PLUGIN = "org.apache.kafka:connect-file:4.3.1";

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The client and the testkit as applications have them, one jar each: they go together on a class
 /// path, whichever is first, and with any version of Kafka's client.
-@Tag("slow")
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class ArtifactsTest {
   private static final String LETTERS =

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Runs the broker-only image's stand-ins for Kafka's scripts as health checks and `docker exec`
 /// call them.
-@Tag("slow")
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class ImageScriptsTest {
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Makes the archive as a user does, and runs what is in it on a machine that has nothing else:
 /// without a variable, from a folder with a space and a letter beyond ASCII.
-@Tag("slow")
+@Tag("long")
 @Execution(ExecutionMode.CONCURRENT)
 class PackageTest {
 

@@ -25,6 +25,7 @@ class SqlBackupTest {
   @TempDir Path folder;
 
   @Test
+  @Tag("long")
   void queriesWithAndWithoutStateGoOnWhereTheyWere() throws Exception {
     try (var first = Server.start()) {
       first.cli().run("sql", "SHOW STREAMS");

@@ -91,6 +91,7 @@ class SqlTutorialsTest {
 
   /// The first stored folder shares the tutorials' broker; each other one needs its own.
   @TestFactory
+  @Tag("long")
   Stream<DynamicTest> otherStoredFolders() {
     return DynamicTest.stream(
         archives.stream().skip(1), SqlTutorialsTest::storedTestName, SqlTutorialsTest::restore);

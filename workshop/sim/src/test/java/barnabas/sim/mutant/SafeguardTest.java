@@ -16,6 +16,7 @@ final class SafeguardTest {
   private static final int FEW = 10;
 
   @Test
+  @Tag("long")
   void everyMissingSafeguardIsNoticed() {
     KillTable few = new KillTable(Safeguard::few, List.of(0L), FEW, KillTable.knownSeeds());
 

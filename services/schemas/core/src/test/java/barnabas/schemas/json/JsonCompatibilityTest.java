@@ -12,11 +12,13 @@ import barnabas.schemas.format.InvalidPayloadException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class JsonCompatibilityTest {
   /// The table on Confluent's page on schema evolution, for the strict policy. Each row also covers
   /// the opposite change. A is the property `a` of the type string.

@@ -11,9 +11,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.StringJoiner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Proves that whatever the flat reader accepts, the parser reads as the same values.
+@Tag("slow")
 class FlatJsonReaderTest {
   private static final List<Field> COLUMNS =
       List.of(

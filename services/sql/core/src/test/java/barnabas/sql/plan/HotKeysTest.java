@@ -14,9 +14,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One key with very many rows or sessions.
+@Tag("slow")
 class HotKeysTest {
   private static final String ONE = "{\"n\":1}";
   private static final int ROWS = 10_000;

@@ -12,9 +12,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Proves that the cache behaves as the store alone would.
+@Tag("slow")
 class CachedStateTest {
   private final Memory store = new Memory();
   private final CachedState state = new CachedState(store, false);

@@ -18,11 +18,13 @@ import java.util.Map;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.minicluster.MiniCluster;
 import org.apache.flink.runtime.minicluster.MiniClusterConfiguration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The offsets for which joins wait, with a real broker and Flink.
+@Tag("slow")
 @Timeout(120)
 class GroupPositionTest {
   private static final int KEYS = 20;

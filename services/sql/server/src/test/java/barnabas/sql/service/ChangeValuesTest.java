@@ -16,11 +16,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Unusual keys, values and names in the changes of Debezium.
+@Tag("slow")
 class ChangeValuesTest {
   private static final String WITH = " WITH (KAFKA_TOPIC='t', FORMAT='DEBEZIUM_JSON')";
 

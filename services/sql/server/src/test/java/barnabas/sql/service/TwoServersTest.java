@@ -26,10 +26,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// SQL services that share a cluster. The server of node 1 is the preferred one.
+@Tag("slow")
 @Timeout(60)
 class TwoServersTest {
   private static final String STREAM =

@@ -32,12 +32,14 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The order in which joins, and the queries that write their tables, read from a real broker.
+@Tag("slow")
 @Timeout(60)
 class JoinOrderTest extends BrokerFixture {
   private static final int ROWS = 3_000;

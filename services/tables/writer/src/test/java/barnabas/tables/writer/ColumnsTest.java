@@ -16,10 +16,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Schemas become columns, and no value is changed on its way.
+@Tag("slow")
 class ColumnsTest {
   @TempDir static Path folder;
   @AutoClose private static TableRig rig;

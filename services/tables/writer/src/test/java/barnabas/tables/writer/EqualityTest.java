@@ -21,11 +21,13 @@ import org.apache.avro.generic.GenericDatumReader;
 import org.apache.iceberg.Table;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Examples of the ways in which a table could differ from its topic. [TableModelTest] draws their
 /// combinations, and [TableMutants] shows that each safeguard is needed.
+@Tag("slow")
 class EqualityTest {
   @TempDir Path folder;
   @AutoClose TableRig rig;
