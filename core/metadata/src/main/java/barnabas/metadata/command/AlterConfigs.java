@@ -208,12 +208,14 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
     return refusal;
   }
 
-  /// The legacy AlterConfigs resets each key that it does not name. A tool that only sets another
-  /// config of `_schemas` would so end its compaction, and retention would delete the schemas.
+  /// The legacy AlterConfigs resets each key that it does not name. But the topics of the registry
+  /// and of the other services depend on their configs: a tool that only sets `segment.ms` would
+  /// end their compaction, and retention would then delete their state.
   private static boolean survivesReplacement(ConfigResource resource, String key) {
     return TierConfigs.isClusterState(key)
-        || (key.equals("cleanup.policy")
-            && resource.equals(ConfigResource.topic(InternalTopic.SCHEMAS)));
+        || (resource.kind() == ConfigResource.Kind.TOPIC
+            && (resource.name().equals(InternalTopic.SCHEMAS)
+                || InternalTopic.isOfService(resource.name())));
   }
 
   /// @param earlier the events of the request's earlier changes

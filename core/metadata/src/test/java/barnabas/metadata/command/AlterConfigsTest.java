@@ -24,6 +24,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Proves how configs of topics and brokers change, with the codes that Apache Kafka 4.4.0 was seen
 /// to give.
@@ -112,17 +114,19 @@ class AlterConfigsTest {
     assertThat(alter(TOPIC, "max.compaction.lag.ms", SET, "99")).isEqualTo(INVALID_CONFIG);
   }
 
-  @Test
-  void replacingAllConfigsOfTheSchemasTopicKeepsItCompacted() {
-    var schemas = ConfigResource.topic("_schemas");
-    rulings.created("_schemas", 1, 1);
-    alter(schemas, "cleanup.policy", SET, "compact");
-    var other = new Change(schemas, List.of(new Operation("segment.ms", SET, "7")));
+  @ParameterizedTest
+  @ValueSource(strings = {"_schemas", "_barnabas_sql", "barnabas-connect-offsets"})
+  void replacingAllConfigsOfAServicesTopicKeepsTheUnnamedOnes(String name) {
+    var topic = ConfigResource.topic(name);
+    rulings.created(name, 1, 1);
+    alter(topic, "cleanup.policy", SET, "compact");
+    alter(topic, "flush.messages", SET, "1");
+    var other = new Change(topic, List.of(new Operation("segment.ms", SET, "7")));
 
     rulings.decide(new AlterConfigs(List.of(other), true, false));
 
-    assertThat(rulings.image.configs(schemas))
-        .isEqualTo(Map.of("cleanup.policy", "compact", "segment.ms", "7"));
+    assertThat(rulings.image.configs(topic))
+        .isEqualTo(Map.of("cleanup.policy", "compact", "flush.messages", "1", "segment.ms", "7"));
   }
 
   @Test
