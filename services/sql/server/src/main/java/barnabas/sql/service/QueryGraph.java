@@ -75,8 +75,10 @@ record QueryGraph(List<QueryEntry> queries) {
             .anyMatch(wait -> isForExistingQuery(wait) && !needed.contains(wait));
   }
 
+  /// A job waits by the id alone, and a new query may have the id of a terminated one.
   private boolean isForExistingQuery(Wait wait) {
-    return queries.stream().anyMatch(each -> waitFor(each).equals(wait));
+    return wait instanceof Wait.ForQuery awaited
+        && queries.stream().anyMatch(each -> each.job().id().equals(awaited.id()));
   }
 
   /// The queries for which others wait.

@@ -128,10 +128,10 @@ class QueryGraphTest {
     sql.run("CREATE STREAM second AS " + join.formatted("d"));
 
     sql.run("TERMINATE LINK");
-    sql.run("INSERT INTO a SELECT * FROM second");
+    sql.run("INSERT INTO a WITH (QUERY_ID='LINK') SELECT * FROM second");
 
     assertThat(upstream("FIRST")).contains("CSAS_SECOND SECOND");
-    assertThat(upstream("CSAS_SECOND")).doesNotContain("FIRST b");
+    assertThat(upstream("CSAS_SECOND")).doesNotContain("FIRST b", "LINK d");
   }
 
   /// Without the numbers that end generated ids.
