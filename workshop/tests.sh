@@ -199,20 +199,25 @@ dependents_of() {
   [[ $1 = workshop/* ]] || modules_like "$needs_build"
 }
 
+# Prints the modules whose tests name the top-level folder of a file that is on no class path, such as docs.
+readers_of() {
+  local test
+  { git grep -l "[/\"]${1%%/*}[/\"]" -- '*/src/test/*.java' || true; } | while read -r test; do module_of "$test"; done
+}
+
 # Prints the modules whose tests can see a change of the files on standard input. Beside their class paths, the tests
-# of `rules` read all pages and sources, and those of `compat` run the scripts.
+# of `rules` read all files, and those of `compat` run the scripts.
 affected_modules() {
   local file module
   while read -r file; do
     module=$(module_of "$file")
     case $file in
       pom.xml | .mvn/* | workshop/generator/src/main/* | workshop/prelink/src/main/*) modules_like . ;;
-      barnabas | packaging/* | Dockerfile) echo workshop/compat ;;
+      barnabas | packaging/* | Dockerfile) echo workshop/compat && readers_of "$file" ;;
       */src/test/*) echo "$module" ;;
-      docs/*) git grep -l '[/"]docs[/"]' -- '*/src/test/*.java' | while read -r file; do module_of "$file"; done ;;
-      *) [ -z "$module" ] || dependents_of "$module" ;;
+      *) if [ -n "$module" ]; then dependents_of "$module"; else readers_of "$file"; fi ;;
     esac
-    case $file in *.md | *.java | *.sh | *.py) echo workshop/rules ;; esac
+    echo workshop/rules
   done | sort -u | grep . || true
 }
 
@@ -220,6 +225,7 @@ check_changed() {
   local files affected changed status=0
   files=$(changed_files "$1")
   [ -n "$files" ] || { echo "no file differs from $1"; return; }
+  longer_checks='the browser, the examples, the long tests, and the other longer checks of ./check --help'
   begin
   both check_format compile_all
   class_paths

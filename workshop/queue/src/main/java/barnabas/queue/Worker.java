@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.TestExecutionResult;
@@ -48,7 +49,11 @@ public final class Worker implements TestExecutionListener {
     Launcher launcher = LauncherFactory.create();
     for (String line = jobs.readLine(); line != null; line = jobs.readLine()) {
       List<String> selectors = List.of(line.split(" "));
-      var request = LauncherDiscoveryRequestBuilder.request();
+      // JUnit would only warn about a test method that it can't run, such as a private one.
+      var request =
+          LauncherDiscoveryRequestBuilder.request()
+              .configurationParameter(
+                  "junit.platform.discovery.issue.severity.critical", "WARNING");
       selectors.forEach(each -> request.selectors(DiscoverySelectors.selectClass(classOf(each))));
       PostDiscoveryFilter methods = test -> FilterResult.includedIf(isSelected(test, selectors));
       launcher.execute(request.filters(TagFilter.includeTags(args[0]), methods).build(), worker);
@@ -90,10 +95,7 @@ public final class Worker implements TestExecutionListener {
       String reason = cause == null ? "no reason given" : String.valueOf(cause.getMessage());
       send(new Event(Event.Kind.SKIPPED, name, reason.replaceFirst("^Assumption failed: ", "")));
     } else if (result.getStatus() == TestExecutionResult.Status.FAILED) {
-      if (cause != null) {
-        cause.printStackTrace(out);
-      }
-      send(new Event(Event.Kind.FAILED, name, test.getDisplayName() + ": " + cause));
+      reportFailure(test, cause);
     }
     Clocks used = Clocks.now().since(requireNonNull(began.remove(test.getUniqueId())));
     TestSource source = test.getSource().orElse(null);
@@ -105,6 +107,20 @@ public final class Worker implements TestExecutionListener {
       send(new Event(Event.Kind.CLASS_ENDED, name, used + " " + count.getAndSet(0)));
     } else if (source instanceof MethodSource && used.seconds() >= NOTED_SECONDS_MIN) {
       out.println("seconds and CPU seconds: " + used + " " + name + " " + test.getDisplayName());
+    }
+  }
+
+  /// JUnit ignores an exception of a listener, so the failure is sent even if its cause throws when
+  /// it is printed.
+  private void reportFailure(TestIdentifier test, @Nullable Throwable cause) {
+    String detail = test.getDisplayName();
+    try {
+      if (cause != null) {
+        detail += ": " + cause;
+        cause.printStackTrace(out);
+      }
+    } finally {
+      send(new Event(Event.Kind.FAILED, nameOf(test), detail));
     }
   }
 

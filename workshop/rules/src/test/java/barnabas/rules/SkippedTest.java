@@ -38,7 +38,8 @@ class SkippedTest {
 
   @ParameterizedTest
   @CsvSource({"kcat is missing, 1", "this machine cannot mount, 0"})
-  void theQueuesSkippedTestsFollowTheSameRule(String reason, int code) throws Exception {
+  void aTestThatTheQueueSkipsFailsCiUnlessTheMachineCannotRunIt(String reason, int code)
+      throws Exception {
     assertListed("skipped: nothing", 0);
 
     write("skipped", "p.ATest#works: " + reason);
