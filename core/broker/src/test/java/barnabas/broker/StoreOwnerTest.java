@@ -240,7 +240,7 @@ class StoreOwnerTest {
   }
 
   @Test
-  void aDamagedOverlapDoesNotShowThatAnEarlierStoreHasTheSameRecords() throws IOException {
+  void aTakeOverNamesUnverifiedRecordsIfTheOverlappingObjectIsDamaged() throws IOException {
     settings.remove("log.segment.delete.delay.ms");
     Site site = uploaded(1, "500");
     uploadTwoObjects(site);

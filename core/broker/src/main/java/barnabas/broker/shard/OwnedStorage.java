@@ -26,8 +26,8 @@ public final class OwnedStorage implements RemoteStorage {
   private final long silenceNanos;
   private @Nullable IOException renewalFailure;
 
-  /// The store has received the last confirmed token at this time or later. The time of the
-  /// confirmation would be too late: the process may have been paused between the two.
+  /// A lower bound of the time at which the store received the last confirmed token. The time of
+  /// the confirmation is no such bound, since the process may have been paused before it.
   private long confirmedNanos;
 
   /// The same bound for the next token.
@@ -98,12 +98,12 @@ public final class OwnedStorage implements RemoteStorage {
       confirmedNanos = isBounded() ? nextNanos : shard.loop().nanos();
       nextNanos = shard.loop().nanos();
     } else if (before.attempts().isEmpty() && !claim().attempts().isEmpty()) {
-      // A broker announces each token in the metadata before it stores the token.
+      // A broker stores a token only after this announcement, so now is a lower bound for that.
       nextNanos = shard.loop().nanos();
     }
   }
 
-  /// False for the first change that a starting broker sees.
+  /// Whether `nextNanos` is set: false until this broker has seen an announcement or a token.
   private boolean isBounded() {
     return nextNanos != 0;
   }

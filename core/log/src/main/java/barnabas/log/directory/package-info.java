@@ -21,8 +21,9 @@
 /// retention or compaction is due. [Compactor] schedules compaction, [Scrubber] rereads stored
 /// batches to find corruption early, and [LogMove] moves a log to another directory (KIP-113).
 ///
-/// - Any disk error other than lack of space takes the whole directory offline until the next
-///   restart, because the content of its files is then unknown.
+/// - A failed write or sync takes the whole directory offline until the next restart, because the
+///   content of its files is then unknown. A lack of space or of file descriptors does not, and a
+///   failed read counts as damage.
 /// - A summary is durably marked as outdated before its log's files change. Otherwise a restart
 ///   would trust the summary, and miss the newer records.
 /// - [StaleCheckpointGuard] delays the creation of a log while the checkpoint names an earlier

@@ -162,6 +162,26 @@ public record LogMetadata(
     }
   }
 
+  /// Makes the files of several logs durable with the content that they show, and so their names.
+  /// As in [#store], one copy is synced before the other is written, but all logs share the syncs.
+  public static void confirm(Folder folder, List<LogId> logs) throws IOException {
+    List<String> paths = logs.stream().map(LogMetadata::path).toList();
+    folder.map(paths, path -> writeAgain(folder, path, 0));
+    folder.syncAll(paths, List.of());
+    folder.map(paths, path -> writeAgain(folder, path, SECOND_COPY));
+    folder.syncAll(paths, logs.stream().map(LogId::folderName).toList());
+  }
+
+  private static boolean writeAgain(Folder folder, String path, int copyAt) throws IOException {
+    DiskFile file = folder.open(path);
+    try {
+      LogTasks.writeAgain(file, copyAt, (int) Math.min(file.size(), copyAt + SECOND_COPY));
+      return true;
+    } finally {
+      file.close();
+    }
+  }
+
   /// Returns false if the disk is full.
   private static boolean grow(DiskFile file) throws IOException {
     try {

@@ -7,9 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A set of files that are synced together, which is much faster than syncing them one by one.
-/// Recovery after a crash has one such file per log. For use inside a disk task.
+/// Recovery has one such set on each of its threads, so a set keeps few files open. For use inside
+/// a disk task.
 public final class SyncBatch implements AutoCloseable {
-  private static final int FILES_MAX = 64;
+  private static final int FILES_MAX = 16;
 
   private final Folder folder;
   private final List<DiskFile> files = new ArrayList<>();
@@ -38,6 +39,11 @@ public final class SyncBatch implements AutoCloseable {
   public void sync() throws IOException {
     folder.sync(List.copyOf(files));
     close();
+  }
+
+  /// The paths of the files that still need a sync, for a caller that syncs them with others.
+  public List<String> unsynced() {
+    return files.stream().map(DiskFile::path).toList();
   }
 
   /// Closes what is still open, synced or not.

@@ -137,7 +137,7 @@ final class DirectoryEvidence {
   ///
   /// @param durableEnd the offsets before it were acknowledged
   void addLoaded(LogId log, long durableEnd) throws IOException {
-    var loaded = new LoadedLog(sources(log, LogMetadata.read(folder, log)));
+    var loaded = new LoadedLog(sources(log));
     loaded.durableEnd = durableEnd;
     logs.put(log, loaded);
   }
@@ -205,7 +205,8 @@ final class DirectoryEvidence {
     return lostEnds;
   }
 
-  /// A clean stop writes a checkpoint, so either sign of such a stop shows that there was one.
+  /// A missing checkpoint counts as lost if `clean-shutdown` or the journal shows that one was
+  /// written. Each clean stop writes one.
   private LogEvidence.Directory directory(boolean journalClean, boolean journalFollowsCheckpoint) {
     return new LogEvidence.Directory(
         markedClean && journalClean && !summaries.wasOutdated(),
@@ -213,7 +214,8 @@ final class DirectoryEvidence {
         summaries.isDamaged());
   }
 
-  /// Returns the logs that keep a folder.
+  /// Classifies the directory's names, and reads the sources of the loaded logs. Returns the logs
+  /// whose folders a start does not delete.
   private Set<LogId> sortNames() throws IOException {
     Set<LogId> withFolder = new HashSet<>();
     List<LogId> loaded = new ArrayList<>();
@@ -242,7 +244,7 @@ final class DirectoryEvidence {
   }
 
   private void readSources(List<LogId> loaded) throws IOException {
-    List<LogSources> all = folder.map(loaded, log -> sources(log, LogMetadata.read(folder, log)));
+    List<LogSources> all = folder.map(loaded, this::sources);
     for (int i = 0; i < loaded.size(); i++) {
       LogId log = loaded.get(i);
       if (all.get(i).facts() == null && summaries.slotOf(log) == null && isUnfinished(log)) {
@@ -253,17 +255,9 @@ final class DirectoryEvidence {
     }
   }
 
-  private LogSources sources(LogId log, LogMetadata.@Nullable Stored facts) {
-    Checkpoint.Entry slot =
-        summaries.slotOf(log) instanceof SummaryFile.Slot found ? found.summary().entry() : null;
-    // An older copy of `summaries` may have the slot of an earlier log with this name, whose
-    // generations have nothing to do with this log's.
-    boolean foreign =
-        summaries.wasOutdated()
-            && slot != null
-            && facts != null
-            && slot.generation() > facts.facts().generation();
-    return new LogSources(facts, checkpoint().get(log), foreign ? null : slot);
+  private LogSources sources(LogId log) throws IOException {
+    return LogSources.of(
+        LogMetadata.read(folder, log), checkpoint().get(log), summaries.slotOf(log));
   }
 
   /// A new log's folder gets an empty first segment, and then `facts`.

@@ -3,6 +3,7 @@ package barnabas.log.recovery;
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.SegmentSwap;
 import barnabas.log.file.SummaryFile;
@@ -14,7 +15,6 @@ import barnabas.log.journal.ReplayedRing;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,9 +33,8 @@ import org.slf4j.LoggerFactory;
 public final class DirectoryRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryRecovery.class);
 
-  /// The logs that one thread recovers before it syncs their segments together. Each keeps a file
-  /// open until then.
-  private static final int LOGS_PER_SYNC = 8;
+  /// The logs that share their syncs. The plans of that many logs are in memory at a time.
+  private static final int LOGS_AT_ONCE = 2_048;
 
   private final Folder folder;
   private final JournalSettings settings;
@@ -140,35 +139,42 @@ public final class DirectoryRecovery {
         evidence.lostEnds());
   }
 
-  /// Logs share no file, and their recovery mostly waits for syncs. So several run at a time.
   private Map<LogId, RecoveredLog> recoverLogs(DirectoryEvidence evidence) throws IOException {
     List<LogId> all = List.copyOf(evidence.logs());
-    List<List<LogId>> groups = new ArrayList<>();
-    for (int from = 0; from < all.size(); from += LOGS_PER_SYNC) {
-      groups.add(all.subList(from, Math.min(all.size(), from + LOGS_PER_SYNC)));
-    }
     Map<LogId, RecoveredLog> logs = new TreeMap<>();
-    for (List<RecoveredLog> group : folder.map(groups, each -> recover(evidence, each))) {
-      group.forEach(recovered -> logs.put(recovered.log(), recovered));
-    }
-    if (!evidence.isCleanStop()) {
-      // A power cut must not restore a segment that an interrupted recovery or truncation deleted.
-      folder.syncAll(List.of(), all.stream().map(LogId::folderName).toList());
+    for (int from = 0; from < all.size(); from += LOGS_AT_ONCE) {
+      List<LogId> some = all.subList(from, Math.min(all.size(), from + LOGS_AT_ONCE));
+      recover(evidence, some).forEach(recovered -> logs.put(recovered.log(), recovered));
     }
     return logs;
   }
 
+  /// A sync for each log would take most of the time. So each step is done for all of these logs,
+  /// on several threads, and is followed by one sync of all their files.
   private List<RecoveredLog> recover(DirectoryEvidence evidence, List<LogId> logs)
       throws IOException {
-    List<RecoveredLog> recovered = new ArrayList<>();
+    List<Decided> decided = folder.map(logs, log -> decide(evidence, log));
+    LogMetadata.confirm(
+        folder,
+        decided.stream().filter(each -> each.plan.confirmsFacts()).map(Decided::log).toList());
+    List<Applied> applied = folder.map(decided, this::apply);
+    // A power cut must not restore a segment that an interrupted recovery or truncation deleted.
+    List<String> folders =
+        evidence.isCleanStop() ? List.of() : logs.stream().map(LogId::folderName).toList();
+    folder.syncAll(applied.stream().flatMap(each -> each.unsynced.stream()).toList(), folders);
+    return applied.stream().map(Applied::recovered).toList();
+  }
+
+  private Decided decide(DirectoryEvidence directory, LogId log) throws IOException {
+    LogEvidence evidence = directory.of(log, SegmentSwap.recover(folder, log));
+    return new Decided(log, evidence, RecoveryDecision.decide(evidence));
+  }
+
+  private Applied apply(Decided each) throws IOException {
     try (SyncBatch syncs = new SyncBatch(folder)) {
-      for (LogId log : logs) {
-        List<String> names = SegmentSwap.recover(folder, log);
-        recovered.add(new LogRecovery(folder, log, evidence.of(log, names), syncs).run());
-      }
-      syncs.sync();
+      RecoveredLog log = new LogRecovery(folder, each.log, each.evidence, each.plan, syncs).run();
+      return new Applied(log, syncs.unsynced());
     }
-    return recovered;
   }
 
   /// Returns the logs that may have an entry in the stored checkpoint afterwards.
@@ -186,4 +192,9 @@ public final class DirectoryRecovery {
     }
     return checkpointed;
   }
+
+  private record Decided(LogId log, LogEvidence evidence, RecoveryPlan plan) {}
+
+  /// @param unsynced the paths of the segments that the scan has written again
+  private record Applied(RecoveredLog recovered, List<String> unsynced) {}
 }

@@ -59,7 +59,7 @@ public record ExpectedRecovery(
         switch (repair.action()) {
           case MARK_PRODUCERS_UNKNOWN -> "check ";
           case STORE_FACTS -> "write ";
-          case SYNC_CUT -> "sync ";
+          case CONFIRM_FACTS, SYNC_CUT -> "sync ";
           case DELETE_UNFINISHED, DELETE_BLOCKS, DELETE_SEGMENT, DELETE_MARKER, DELETE_SNAPSHOT ->
               "delete ";
         };

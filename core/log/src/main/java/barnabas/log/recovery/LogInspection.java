@@ -11,6 +11,7 @@ import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogMetadata;
+import barnabas.log.file.LogTasks;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentScan;
 import barnabas.log.file.SummaryFile;
@@ -38,6 +39,7 @@ public final class LogInspection {
   private final Folder stored;
   private final SmallLogFolders folder;
   private @Nullable DirectoryEvidence directory;
+  private boolean checkpointLost;
   private @Nullable Map<LogId, Checkpoint.Entry> checkpoint;
 
   public LogInspection(Folder folder) {
@@ -116,19 +118,26 @@ public final class LogInspection {
 
   /// The plan whose acknowledged end the segments must reach by themselves, before any replay.
   private RecoveryPlan planWithoutJournal(LogId log) throws IOException {
+    LogSources sources = sources(log);
     return RecoveryDecision.decide(
         new LogEvidence(
-            sources(log),
-            new LogEvidence.Directory(stoppedCleanly(), false, false),
+            sources,
+            new LogEvidence.Directory(stoppedCleanly(), checkpointLost, false),
             LogEvidence.Journal.EMPTY,
             LogListing.of(folder.list(log.folderName()))));
   }
 
   private LogSources sources(LogId log) throws IOException {
+    return LogSources.of(LogMetadata.read(folder, log), checkpoint().get(log), folder.slotOf(log));
+  }
+
+  private Map<LogId, Checkpoint.Entry> checkpoint() throws IOException {
     if (checkpoint == null) {
-      checkpoint = Objects.requireNonNullElse(Checkpoint.read(folder), Map.of());
+      Map<LogId, Checkpoint.Entry> read = Checkpoint.read(folder);
+      checkpointLost = read == null && (Checkpoint.wasStored(folder) || stoppedCleanly());
+      checkpoint = Objects.requireNonNullElse(read, Map.of());
     }
-    return new LogSources(LogMetadata.read(folder, log), checkpoint.get(log), folder.entryOf(log));
+    return checkpoint;
   }
 
   /// The problems with a log's auxiliary files, which recovery repairs.
@@ -236,15 +245,7 @@ public final class LogInspection {
   }
 
   private long size(String path) throws IOException {
-    if (!folder.exists(path)) {
-      return 0;
-    }
-    DiskFile file = folder.open(path);
-    try {
-      return file.size();
-    } finally {
-      file.close();
-    }
+    return folder.exists(path) ? LogTasks.sizeOf(folder, path) : 0;
   }
 
   /// A segment file.

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/// The names in a log's folder, sorted by the kind of file. This is the one place where recovery
-/// recognizes names: a new kind of file in a log's folder starts in [#of].
+/// The names in a log's folder, sorted by the kind of file. [RecoveryDecision] sees a folder only
+/// in this form, so a new kind of file that needs a decision starts in [#of].
 ///
 /// @param segments the base offsets of the `.log` files
 /// @param blockFiles the base offsets of the `.blocks` files

@@ -24,6 +24,7 @@ import barnabas.log.recovery.RecoveryPlan.Producers;
 import barnabas.log.recovery.RecoveryPlan.Repair;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
+import barnabas.world.Invariant;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -46,13 +47,14 @@ public final class LogRecovery {
   private final SegmentRecovery segments;
   private final EpochRecovery epochFile;
 
+  /// @param plan the decision for the evidence
   /// @param syncs receives the segment files; the recovery is durable once they are synced
-  LogRecovery(Folder folder, LogId log, LogEvidence evidence, SyncBatch syncs) {
+  LogRecovery(Folder folder, LogId log, LogEvidence evidence, RecoveryPlan plan, SyncBatch syncs) {
     this.folder = folder;
     this.log = log;
     this.syncs = syncs;
     this.evidence = evidence;
-    this.plan = RecoveryDecision.decide(evidence);
+    this.plan = plan;
     this.segments = new SegmentRecovery(folder, log, plan, syncs);
     this.epochFile = new EpochRecovery(folder, log);
   }
@@ -66,7 +68,7 @@ public final class LogRecovery {
     var sources = new LogSources(new LogMetadata.Stored(facts, true), null, null);
     var evidence = LogEvidence.ofSynced(sources, folder.list(log.folderName()));
     try (SyncBatch syncs = new SyncBatch(folder)) {
-      var recovery = new LogRecovery(folder, log, evidence, syncs);
+      var recovery = ofSynced(folder, log, evidence, syncs);
       recovery.epochFile.given(epochs);
       RecoveredLog recovered = recovery.run();
       syncs.sync();
@@ -79,13 +81,20 @@ public final class LogRecovery {
     List<String> names = SegmentSwap.recover(folder, log);
     var sources = new LogSources(LogMetadata.read(folder, log), null, summary.entry());
     try (SyncBatch syncs = new SyncBatch(folder)) {
-      var recovery = new LogRecovery(folder, log, LogEvidence.ofSynced(sources, names), syncs);
+      var recovery = ofSynced(folder, log, LogEvidence.ofSynced(sources, names), syncs);
       recovery.segments.isSyncedUpTo(summary.entry().durableEnd());
       RecoveredLog recovered = recovery.run();
       summary.restoreLastEpoch(recovered.epochs());
       syncs.sync();
       return recovered;
     }
+  }
+
+  private static LogRecovery ofSynced(
+      Folder folder, LogId log, LogEvidence evidence, SyncBatch syncs) {
+    RecoveryPlan plan = RecoveryDecision.decide(evidence);
+    Invariant.check(!plan.confirmsFacts(), "synced facts must need no confirmation", log);
+    return new LogRecovery(folder, log, evidence, plan, syncs);
   }
 
   RecoveredLog run() throws IOException {
@@ -135,6 +144,9 @@ public final class LogRecovery {
   private void apply(Repair repair) throws IOException {
     String path = log.folderName() + "/" + repair.file();
     switch (repair.action()) {
+      case CONFIRM_FACTS -> {
+        // DirectoryRecovery has done it.
+      }
       case DELETE_UNFINISHED -> folder.delete(path);
       case DELETE_BLOCKS, DELETE_SNAPSHOT -> {
         folder.delete(path);
@@ -210,7 +222,8 @@ public final class LogRecovery {
     }
     LogMetadata facts = plan.facts();
     var atCut = new Checkpoint.Entry(facts.generation(), facts.startOffset(), facts.cut(), false);
-    // That entry says that there are no producers, which is known only for offset 0.
+    // `atCut` says that the log has no producers there. That is certain only at offset 0, so any
+    // other cut needs a stored state.
     return facts.cut().offset() == 0
         ? atCut.withDurableEnd(end.offset())
         : storeState(atCut, end, epochs, producers);

@@ -1,8 +1,12 @@
 package barnabas.log.recovery;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.LogMetadata;
+import barnabas.log.file.LogSummary;
 import barnabas.log.file.RecoveryPoint;
+import barnabas.log.file.SummaryFile;
 import org.jspecify.annotations.Nullable;
 
 /// The three places that store a log's position, and the rules for which of them count.
@@ -26,6 +30,27 @@ record LogSources(
     LogMetadata.@Nullable Stored facts,
     Checkpoint.@Nullable Entry checkpoint,
     Checkpoint.@Nullable Entry slot) {
+
+  /// Leaves out the slot of a loaded log if that slot may be from an earlier log with the same
+  /// name, as in an older copy of `summaries`. A log that returns begins again with generation 0,
+  /// so such a slot would pass for the newest source. But journal floors only rise within a
+  /// directory: a slot that is newer than `facts` has the higher floor.
+  static LogSources of(
+      LogMetadata.@Nullable Stored facts,
+      Checkpoint.@Nullable Entry checkpoint,
+      SummaryFile.@Nullable Slot slot) {
+    boolean ignored =
+        slot == null
+            || (slot.loaded() && facts != null && mayBeOfEarlierLog(slot.summary(), facts.facts()));
+    return new LogSources(
+        facts, checkpoint, ignored ? null : requireNonNull(slot).summary().entry());
+  }
+
+  private static boolean mayBeOfEarlierLog(LogSummary slot, LogMetadata facts) {
+    return slot.journalFloor() < facts.journalFloor()
+        || (slot.journalFloor() == facts.journalFloor()
+            && slot.entry().generation() > facts.generation());
+  }
 
   /// The content of `facts`; null if it is unreadable, or an older copy.
   @Nullable LogMetadata currentFacts() {

@@ -101,13 +101,13 @@ final class RecoveryDecision {
   /// deleted. Segments after the start offset then have new records; before, they have old ones.
   ///
   /// That first segment may itself be lost. Records that were acknowledged after the start offset
-  /// show that it existed. After a clean stop, or if the acknowledged end is unknown, the segments
-  /// stay unless the marker shows that their deletion has begun.
+  /// show that it existed. If the acknowledged end is unknown, the segments stay unless the marker
+  /// shows that their deletion has begun. A clean stop shows nothing: it does not wait for a
+  /// deletion that a full disk has refused.
   private static boolean hasBegunAgain(LogEvidence evidence, long start, boolean endUnknown) {
-    boolean needsMarker = endUnknown || evidence.directory().cleanStop();
     return evidence.files().segments().contains(start)
         || evidence.journal().durableEnd() > start
-        || (needsMarker && !evidence.files().hasRestartMarker());
+        || (endUnknown && !evidence.files().hasRestartMarker());
   }
 
   /// If the batches from the recovery point to the first segment are deleted, then the state at
@@ -127,6 +127,10 @@ final class RecoveryDecision {
       LogEvidence evidence, LogMetadata facts, RecoveryPoint point, NavigableSet<Long> kept) {
     LogListing files = evidence.files();
     List<Repair> repairs = new ArrayList<>();
+    boolean factsIntact = areFactsIntact(evidence, facts);
+    if (factsIntact && !areFactsDurable(evidence, facts)) {
+      repairs.add(new Repair(Action.CONFIRM_FACTS, LogFiles.METADATA));
+    }
     for (String name : files.unfinished()) {
       repairs.add(new Repair(Action.DELETE_UNFINISHED, name));
     }
@@ -138,7 +142,7 @@ final class RecoveryDecision {
     if (facts.startOffset() > storedStart(evidence)) {
       repairs.add(new Repair(Action.MARK_PRODUCERS_UNKNOWN, ProducerFiles.DELETED));
     }
-    if (!areFactsDurable(evidence, facts)) {
+    if (!factsIntact) {
       repairs.add(new Repair(Action.STORE_FACTS, LogFiles.METADATA));
     }
     if (isCutInDoubt(evidence, facts)) {
@@ -152,7 +156,8 @@ final class RecoveryDecision {
     if (files.hasRestartMarker()) {
       repairs.add(new Repair(Action.DELETE_MARKER, LogRestart.MARKER));
     }
-    // Such a snapshot may describe truncated records, and would later pass for that of new ones.
+    // A snapshot after the recovery point may describe truncated records. It would look valid once
+    // the log has grown to that offset again.
     for (long offset : files.snapshots().tailSet(point.offset(), false)) {
       repairs.add(new Repair(Action.DELETE_SNAPSHOT, LogFiles.producersName(offset)));
     }
@@ -166,17 +171,20 @@ final class RecoveryDecision {
         : 0;
   }
 
+  /// Whether both copies in the file have what the log continues with.
+  private static boolean areFactsIntact(LogEvidence evidence, LogMetadata facts) {
+    return evidence.facts() == State.VALID
+        && evidence.sources().facts() instanceof LogMetadata.Stored stored
+        && stored.whole()
+        && stored.facts().startOffset() == facts.startOffset();
+  }
+
   /// After a failed sync, a file shows content that is not on the disk. So after a crash, `facts`
   /// counts as durable only if an entry has the same values, since entries are written later.
   private static boolean areFactsDurable(LogEvidence evidence, LogMetadata facts) {
-    LogSources sources = evidence.sources();
-    return evidence.facts() == State.VALID
-        && sources.facts() instanceof LogMetadata.Stored stored
-        && stored.whole()
-        && stored.facts().startOffset() == facts.startOffset()
-        && (evidence.directory().cleanStop()
-            || (sources.newestEntry() instanceof Checkpoint.Entry newest
-                && newest.agreesWith(facts)));
+    return evidence.directory().cleanStop()
+        || (evidence.sources().newestEntry() instanceof Checkpoint.Entry newest
+            && newest.agreesWith(facts));
   }
 
   /// Whether a crash has followed a truncation before any entry was written.

@@ -50,6 +50,10 @@ record RecoveryPlan(
   record Repair(Action action, String file) {}
 
   enum Action {
+    /// Writes `facts` again as it is, since a crash may have followed a failed sync. This is always
+    /// the first repair. Each log that is newer than the checkpoint needs it, so
+    /// [DirectoryRecovery] makes it for many logs with the same syncs.
+    CONFIRM_FACTS,
     /// Deletes a file whose writing was interrupted.
     DELETE_UNFINISHED,
     /// Deletes a `.blocks` file whose segment is gone.
@@ -57,7 +61,7 @@ record RecoveryPlan(
     /// Notes in `deleted-producers` that the producers before the start offset are unknown, unless
     /// that file is current.
     MARK_PRODUCERS_UNKNOWN,
-    /// Writes and syncs both copies of `facts`.
+    /// Writes and syncs both copies of `facts`, which were damaged or outdated.
     STORE_FACTS,
     /// Repeats the last truncation of a segment, whose sync may have failed.
     SYNC_CUT,
@@ -67,6 +71,10 @@ record RecoveryPlan(
     DELETE_MARKER,
     /// Deletes a snapshot of producers that is after the recovery point.
     DELETE_SNAPSHOT
+  }
+
+  boolean confirmsFacts() {
+    return !repairs.isEmpty() && repairs.getFirst().action == Action.CONFIRM_FACTS;
   }
 
   /// The loss that the names alone show: the log's first segments are gone. Null if they are not.

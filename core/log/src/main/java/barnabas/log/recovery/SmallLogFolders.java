@@ -33,10 +33,9 @@ final class SmallLogFolders implements ReadOnlyView {
     this.stored = stored;
   }
 
-  /// The entry in a log's summary; null if it has none.
-  Checkpoint.@Nullable Entry entryOf(LogId log) throws IOException {
-    Found each = found().get(log.folderName());
-    return each == null ? null : each.slot.summary().entry();
+  /// Null if the log has none.
+  @Nullable Slot slotOf(LogId log) throws IOException {
+    return found().get(log.folderName()) instanceof Found each ? each.slot : null;
   }
 
   /// Whether a log is unloaded, and its folder is missing.

@@ -27,12 +27,12 @@
 /// The load of an unloaded log and the end of a truncation ([barnabas.log.recovery.LogCut]) use the
 /// same decision. [barnabas.log.recovery.LogInspection] shows it without changing a file.
 ///
-/// **A new kind of file in a log's folder** gets its name in `file.LogFiles` and is recognized in
-/// [barnabas.log.recovery.LogListing]. If a crash can leave it wrong, it gets an action in
+/// **A new kind of file in a log's folder** gets a class in the package `file`, and is recognized
+/// in [barnabas.log.recovery.LogListing]. If a crash can leave it wrong, it gets an action in
 /// [barnabas.log.recovery.RecoveryPlan], which the decision chooses and `LogRecovery` applies.
-/// `MoveAccess` must copy it to another directory. **A new kind of file in the directory itself**
-/// is read in `DirectoryEvidence`. Either kind is listed in docs/format/log.md, and
-/// `DamagedNodeTest` then damages it in every way.
+/// `MoveAccess` must copy it to another directory, and `LogInspection.faults` should check it. **A
+/// new kind of file in the directory itself** is read in `DirectoryEvidence`. Either kind is listed
+/// in docs/format/log.md, and `DamagedNodeTest` then damages it in every way.
 ///
 /// Everything here runs in disk tasks.
 @org.jspecify.annotations.NullMarked

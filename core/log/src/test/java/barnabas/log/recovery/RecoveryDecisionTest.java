@@ -2,9 +2,13 @@ package barnabas.log.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.log.directory.LogWorld;
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogMetadata;
+import barnabas.log.file.LogSummary;
+import barnabas.log.file.RecoveryPoint;
+import barnabas.log.file.SummaryFile;
 import barnabas.log.recovery.RecoveryCase.Entry;
 import barnabas.log.recovery.RecoveryCase.Facts;
 import barnabas.log.recovery.RecoveryCase.Listing;
@@ -90,9 +94,7 @@ class RecoveryDecisionTest {
           long start = plan.facts().startOffset();
           var all = each.evidence().files().segments();
           boolean keepsAll = plan.segments().containsAll(all.tailSet(start - start % 100, true));
-          boolean wasInterrupted =
-              each.evidence().files().hasRestartMarker()
-                  || !(each.cleanStop() || plan.endUnknown());
+          boolean wasInterrupted = each.evidence().files().hasRestartMarker() || !plan.endUnknown();
           return keepsAll
               || (plan.facts().wasEmptied()
                   && wasInterrupted
@@ -106,7 +108,7 @@ class RecoveryDecisionTest {
     assertAlways(
         (each, plan) -> {
           List<Action> actions = plan.repairs().stream().map(Repair::action).toList();
-          int stored = actions.indexOf(Action.STORE_FACTS);
+          int stored = plan.confirmsFacts() ? 0 : actions.indexOf(Action.STORE_FACTS);
           return each.cleanStop()
               || !actions.contains(Action.DELETE_SEGMENT)
               || newestEntries(each).anyMatch(entry -> entry.agreesWith(plan.facts()))
@@ -130,6 +132,19 @@ class RecoveryDecisionTest {
                 || (plan.entry() != null && plan.segments().first() <= plan.point().offset()));
   }
 
+  @ParameterizedTest
+  @CsvSource({"6, 5, false", "7, 5, false", "6, 2, false", "7, 2, true", "8, 5, true"})
+  void theSlotOfAnEarlierLogWithTheSameNameDoesNotCount(
+      long floor, int generation, boolean counts) {
+    var facts = new LogMetadata.Stored(new LogMetadata(2, 0, 7, RecoveryPoint.start(0)), true);
+    var entry = new Checkpoint.Entry(generation, 900, RecoveryPoint.start(900), false);
+    var summary = new LogSummary(false, entry, floor, 0, 1, 0, -1, -1, -1, 0, 0, 0, 0);
+
+    var sources = LogSources.of(facts, null, new SummaryFile.Slot(LogWorld.LOG, summary, true));
+
+    assertThat(sources.newestEntry()).isEqualTo(counts ? entry : null);
+  }
+
   @Test
   void aCleanStopWithIntactFilesNeedsNoRepair() {
     var intact = new RecoveryCase(Facts.VALID, Entry.VALID, Entry.MISSING, true, 0, Listing.WHOLE);
@@ -141,9 +156,6 @@ class RecoveryDecisionTest {
   void aCrashAfterAnyRepairLeadsToTheSameRecords() {
     assertAlways(
         (each, plan) -> {
-          if (dependsOnTheCleanMark(plan, each)) {
-            return true;
-          }
           for (int count = 0; count <= plan.repairs().size(); count++) {
             RecoveryPlan again = RecoveryDecision.decide(afterCrash(each, plan, count));
             if (again.facts().startOffset() != plan.facts().startOffset()
@@ -167,16 +179,6 @@ class RecoveryDecisionTest {
     Object mutant = new Mutant("log.recovery." + type, method, "log").create(getClass());
 
     assertThat(Mutant.fails(mutant, rule)).isTrue();
-  }
-
-  /// An emptied log has lost both its entry and its first segment, and nothing but the clean stop
-  /// shows that its other segments are new. A start removes that mark before any repair.
-  private static boolean dependsOnTheCleanMark(RecoveryPlan plan, RecoveryCase each) {
-    return each.cleanStop()
-        && !plan.endUnknown()
-        && plan.facts().wasEmptied()
-        && newestEntries(each).findAny().isEmpty()
-        && !each.evidence().files().segments().contains(plan.facts().startOffset());
   }
 
   /// The evidence that the next start finds after some of a plan's repairs.

@@ -24,6 +24,8 @@ public final class Safeguards {
               "sync recovered data before serving it",
               leavesOut("log.recovery.LogRecovery", "*", "sync", null),
               leavesOut("log.recovery.SegmentRecovery", "*", "sync", null),
+              leavesOut("log.recovery.DirectoryRecovery", "recover", "syncAll", null),
+              leavesOut("log.file.LogMetadata", "confirm", "syncAll", null),
               leavesOut("log.file.SyncBatch", "sync", "sync", null)),
           late(
               "treat a failed sync as a disk failure",
