@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 class CommandTreeTest {
   private static final CommandLine MAIN = Main.commands(Terminal.standard());
   private static final String READING =
-      "list|describe|show|check|status|diff|who|verify|dump|dead|producers|find-hanging|apis|disks|features|quorum|releases|wait|workers|export|doctor|completion";
+      "list|describe|show|check|status|diff|who|verify|inspect|dump|dead|producers|find-hanging|apis|disks|features|quorum|releases|wait|workers|export|doctor|completion";
 
   @Test
   void everyCommandHasJson() {
@@ -31,7 +31,7 @@ class CommandTreeTest {
   }
 
   @Test
-  void aDryRunWithTheCommonHelpMarksItsOutput() {
+  void eachOptionWithTheStandardHelpOfADryRunMarksItsOutput() {
     assertThat(all(MAIN).flatMap(one -> one.options().stream()))
         .filteredOn(one -> List.of(one.description()).contains(ChangeOptions.DRY_RUN_HELP))
         .isNotEmpty()

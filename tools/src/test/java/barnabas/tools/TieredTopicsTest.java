@@ -13,11 +13,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands on records that are only in remote storage. Fetches hardly wait for downloads here.
+@Tag("slow")
 @Timeout(180)
 class TieredTopicsTest {
   private static final List<String> VALUES = IntStream.range(0, 50).mapToObj(i -> "v" + i).toList();

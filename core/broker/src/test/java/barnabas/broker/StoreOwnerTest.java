@@ -22,11 +22,13 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Scripted cases of the store's ownership, for moments that [OperatorRun] rarely draws.
+@Tag("slow")
 class StoreOwnerTest {
   private static final long HOUR_MS = 3_600_000;
 

@@ -13,9 +13,11 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Kafka's share consumer with the testkit's clock.
+@Tag("slow")
 class QueueTest {
   @Test
   void theClockTurnsThroughARetrySchedule() throws Exception {

@@ -13,9 +13,11 @@ import barnabas.tools.TwoClusters;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// `import` between two real brokers. `workshop/trials/import_from_kafka.py` uses Apache Kafka.
+@Tag("slow")
 class ImportCommandTest extends TwoClusters {
   @Test
   void anImportKeepsOffsetsGroupsAndSettingsAndOpensTheTopicsAtItsEnd() {

@@ -20,6 +20,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Opens the folders of three nodes that a release left when it was killed after a
 /// [StoredClusterWorkload].
+@Tag("slow")
 class StoredClustersTest {
   private static final String PASSWORD = "password of ann";
   private static final List<String> COMMITTED = List.of("first", "committed", "last", "new", "new");

@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Checks that packages depend one way, and say where to start reading.
+@Tag("slow")
 class PackageOrderTest {
   private static final Pattern IMPORT =
       Pattern.compile("(?m)^import (?:static )?(barnabas(?:\\.[a-z]\\w*)+)\\.[A-Z]");

@@ -31,7 +31,7 @@ final class SizeRule {
   /// The size of one file, method or package. Overloaded methods share a name, and so an entry.
   record Size(Kind kind, String name, long count) {
 
-    /// What an entry has before its colon.
+    /// The key in `size-exceptions.txt`: the kind and the name.
     String subject() {
       return kind.name().toLowerCase(Locale.ROOT) + " " + name;
     }

@@ -106,6 +106,7 @@ final class SimTest {
   }
 
   @Test
+  @Tag("slow")
   void queuesKeepEveryPromiseOnSingleNodesAndInClusters() {
     RunStatistics tally =
         play(LongStream.range(0, QUEUES).map(index -> Seeds.QUEUES.first() + index));
@@ -155,13 +156,11 @@ final class SimTest {
   }
 
   @Test
-  @Tag("slow")
   void aCoordinatorDoesNotSpinWhenATransactionTimesOutOnAFullDisk() {
     assertThat(Run.play(ScenarioGenerator.generate(2888724725L), Build.SOUND, 0).passed()).isTrue();
   }
 
   @Test
-  @Tag("slow")
   void aResponseToAClosingConnectionIsReleasedOnce() {
     assertThat(Run.play(ScenarioGenerator.generate(1095704264L), Build.SOUND, 0).passed()).isTrue();
   }

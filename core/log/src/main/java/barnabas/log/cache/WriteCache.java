@@ -233,8 +233,8 @@ public final class WriteCache {
     trimSoon();
   }
 
-  /// The disk space that the dirty bytes and a further append may need: each file can begin a
-  /// sector.
+  /// The disk space that the dirty bytes and a further append may need, with one more sector for
+  /// each file, since its bytes may reach into a new one.
   private long neededBytes(int appendBytes) {
     return dirtyBytes + appendBytes + (dirty.size() + 1L) * Folder.SECTOR_BYTES;
   }

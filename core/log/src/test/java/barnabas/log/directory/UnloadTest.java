@@ -188,7 +188,7 @@ class UnloadTest extends UnloadFixture {
   }
 
   @Test
-  void aFullDiskStartsWithACellWhoseSlotWasRefused() {
+  void aStartWorksIfTheDiskFilledBetweenALogsCellAndItsSlot() {
     w.start();
     w.crowd();
     w.checkpoint();

@@ -28,6 +28,6 @@
 /// - A failed job deletes nothing, since its commit may still happen.
 /// - [Sweeper] deletes only after a delay and a renewal of the store's ownership. So readers can
 ///   finish, and a cluster that has lost the store deletes nothing that the new owner needs (ADR
-///   43).
+///   43). Until an upgrade from 0.4 is finalized, there are no renewals to wait for.
 @org.jspecify.annotations.NullMarked
 package barnabas.replica.tier;

@@ -32,6 +32,7 @@ import org.apache.kafka.streams.state.SessionStore;
 import org.apache.kafka.streams.state.Stores;
 import org.apache.kafka.streams.state.WindowStore;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The same random records go through a query and through Kafka Streams. They are out of order,
 /// some are late, and some lack a key or a value. `-Dbarnabas.seeds=100` tries more.
+@Tag("slow")
 class SameAsStreamsTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 1);
   private static final int RECORDS = 250;

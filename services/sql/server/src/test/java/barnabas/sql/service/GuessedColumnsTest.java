@@ -9,11 +9,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests queries on a topic without a declared schema.
+@Tag("slow")
 class GuessedColumnsTest {
   @AutoClose private final SqlFixture sql = new SqlFixture(Barnabas.builder().topic("t").start());
 

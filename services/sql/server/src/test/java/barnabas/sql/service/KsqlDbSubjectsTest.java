@@ -17,12 +17,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests queries on subjects whose schemas have the forms that ksqlDB registers.
+@Tag("slow")
 @Timeout(60)
 class KsqlDbSubjectsTest {
   private static final String NULLABLE_INT =

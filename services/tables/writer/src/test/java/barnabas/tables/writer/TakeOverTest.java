@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import org.apache.iceberg.Table;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tables of a cluster whose catalog is older than its warehouse, or that may not be its owner.
+@Tag("slow")
 class TakeOverTest {
   @TempDir Path folder;
   @AutoClose TableRig rig;
