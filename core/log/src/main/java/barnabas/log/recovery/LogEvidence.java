@@ -19,7 +19,7 @@ record LogEvidence(LogSources sources, Directory directory, Journal journal, Log
     OLDER
   }
 
-  /// What the log's directory shows.
+  /// The state of the directory's own files.
   ///
   /// @param cleanStop whether the last process has synced all files before it ended. Otherwise a
   ///   file may show bytes that are not on the disk
@@ -31,7 +31,7 @@ record LogEvidence(LogSources sources, Directory directory, Journal journal, Log
     static final Directory SYNCED = new Directory(true, false, false);
   }
 
-  /// What the journal's groups since the log's floor show.
+  /// The evidence in the journal's groups since the log's floor.
   ///
   /// @param durableEnd the offsets before it were acknowledged; 0 if the journal does not say
   /// @param damagedFrames synced frames that are unreadable, and whose offsets must not be assigned

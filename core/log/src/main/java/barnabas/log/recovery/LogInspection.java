@@ -100,8 +100,8 @@ public final class LogInspection {
             : missing);
   }
 
-  /// What the next start does with a log or, if the log is unloaded, its next use. The first call
-  /// reads the journal.
+  /// The plan for a log at the next start or, if the log is unloaded, at its next use. The first
+  /// call reads the journal.
   public ExpectedRecovery expectedRecovery(LogId log) throws IOException {
     if (directory == null) {
       directory = new DirectoryEvidence(stored);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
-/// How one log is recovered: the result of [RecoveryDecision], which [LogRecovery] applies.
+/// The plan for one log: the result of [RecoveryDecision], which [LogRecovery] applies.
 ///
 /// @param facts the metadata with which the log continues, including its start offset
 /// @param factsGuessed whether the file was unusable, so that the metadata is taken from an entry

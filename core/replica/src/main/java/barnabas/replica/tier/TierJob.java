@@ -216,7 +216,7 @@ abstract sealed class TierJob
     ended.accept(isCurrent() ? failure : null);
   }
 
-  /// What each kind of job needs.
+  /// The collaborators that each kind of job needs.
   ///
   /// @param pool stores the objects
   /// @param ended gets null unless the job has failed

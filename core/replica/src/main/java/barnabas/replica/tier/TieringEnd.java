@@ -113,7 +113,7 @@ final class TieringEnd {
     return Features.reached(context.host().image(), Features.OWNERSHIP_LEVEL);
   }
 
-  /// What is known about one partition in its current leader epoch.
+  /// The state of one partition in its current leader epoch.
   private static final class Leader {
     private final long firstStartOffset;
     private @Nullable ReplicaStarts starts;

@@ -3,7 +3,7 @@ package barnabas.sql.engine;
 import java.io.Serializable;
 import java.util.List;
 
-/// What a [Job] waits for before it reads a topic that another query writes.
+/// A condition that a [Job] waits for before it reads a topic that another query writes.
 ///
 /// A join that reads ahead of the writers of its inputs misses the matches that are still in
 /// flight. So such a job waits for each writer, and a job that needs less waits only for the

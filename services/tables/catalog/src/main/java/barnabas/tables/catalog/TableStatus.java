@@ -109,7 +109,7 @@ public record TableStatus(
         topic, other, why, "", node, configHash, contents, null, null, recoveries);
   }
 
-  /// What a user without READ on the topic may see. The comparison keeps its token, so that a
+  /// The status for a user without READ on the topic. The comparison keeps its token, so that a
   /// command that waits for it ends.
   public TableStatus withoutRecords() {
     Verification hidden =
