@@ -157,12 +157,9 @@ public final class Checkpoint {
               version >= COMMITTED_SINCE ? in.int64() : 0,
               EpochHistory.NONE,
               ChecksummedFile.tags(version, in));
-      if (entry.tags.isEmpty() || entry.tags.getFirst().tag() != LAST_EPOCH_TAG) {
-        return entry;
-      }
-      return entry
-          .withLastEpoch(new Reader(entry.tags.getFirst().bytes().duplicate()).int32())
-          .withTags(List.copyOf(entry.tags.subList(1, entry.tags.size())));
+      return Tags.find(entry.tags, LAST_EPOCH_TAG) instanceof Reader epoch
+          ? entry.withLastEpoch(epoch.int32()).withTags(Tags.without(entry.tags, LAST_EPOCH_TAG))
+          : entry;
     }
 
     void write(int version, Writer out) {
@@ -174,18 +171,15 @@ public final class Checkpoint {
       if (version >= COMMITTED_SINCE) {
         out.int64(committedOffset);
       }
-      List<UnknownTag> all = new ArrayList<>(tags);
-      if (lastEpoch != EpochHistory.NONE) {
-        all.addFirst(
-            new UnknownTag(
-                LAST_EPOCH_TAG, ByteBuffer.allocate(Integer.BYTES).putInt(0, lastEpoch)));
-      }
-      ChecksummedFile.tags(version, out, all);
+      ByteBuffer epoch = ByteBuffer.allocate(Integer.BYTES).putInt(0, lastEpoch);
+      ChecksummedFile.tags(
+          version,
+          out,
+          lastEpoch == EpochHistory.NONE ? tags : Tags.with(tags, LAST_EPOCH_TAG, epoch));
     }
   }
 
   static void store(Folder folder, Map<LogId, Entry> entries) throws IOException {
-
     ChecksummedFile.replace(folder, "", NAME, encode(ChecksummedFile.VERSION, entries));
     if (state(folder) == NOT_CLEAN) {
       mark(folder, CHECKPOINTED);

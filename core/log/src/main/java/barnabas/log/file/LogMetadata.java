@@ -127,8 +127,8 @@ public record LogMetadata(
     long journalFloor = in.int64();
     RecoveryPoint cut = RecoveryPoint.read(in);
     List<UnknownTag> tags = ChecksummedFile.tags(version, in);
-    boolean tagged = !tags.isEmpty() && tags.getFirst().tag() == DELETED_PRODUCERS_TAG;
-    List<UnknownTag> others = tagged ? List.copyOf(tags.subList(1, tags.size())) : tags;
+    boolean tagged = Tags.find(tags, DELETED_PRODUCERS_TAG) != null;
+    List<UnknownTag> others = Tags.without(tags, DELETED_PRODUCERS_TAG);
     return new LogMetadata(generation, startOffset, journalFloor, cut, tagged, others);
   }
 
@@ -210,11 +210,10 @@ public record LogMetadata(
     out.int64(startOffset);
     out.int64(journalFloor);
     cut.write(out);
-    List<UnknownTag> all = new ArrayList<>(tags);
-    if (hasDeletedProducers) {
-      all.addFirst(new UnknownTag(DELETED_PRODUCERS_TAG, Reader.NO_BYTES));
-    }
-    ChecksummedFile.tags(version, out, all);
+    ChecksummedFile.tags(
+        version,
+        out,
+        hasDeletedProducers ? Tags.with(tags, DELETED_PRODUCERS_TAG, Reader.NO_BYTES) : tags);
   }
 
   public static String path(LogId log) {

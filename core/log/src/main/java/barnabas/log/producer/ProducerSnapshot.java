@@ -1,5 +1,6 @@
 package barnabas.log.producer;
 
+import barnabas.log.file.Tags;
 import barnabas.log.file.ChecksummedFile;
 import barnabas.log.file.Damage;
 import barnabas.log.file.LogFiles;
@@ -147,9 +148,9 @@ public final class ProducerSnapshot {
       readTransaction(in, entry);
     }
     entry.tags = ChecksummedFile.tags(version, in);
-    if (!entry.tags.isEmpty() && entry.tags.getFirst().tag() == STORED_SEQUENCES_TAG) {
-      readStoredSequences(new Reader(entry.tags.getFirst().bytes().duplicate()), entry);
-      entry.tags = List.copyOf(entry.tags.subList(1, entry.tags.size()));
+    if (Tags.find(entry.tags, STORED_SEQUENCES_TAG) instanceof Reader stored) {
+      readStoredSequences(stored, entry);
+      entry.tags = Tags.without(entry.tags, STORED_SEQUENCES_TAG);
     }
     return entry;
   }
@@ -160,9 +161,7 @@ public final class ProducerSnapshot {
     }
     ByteBuffer stored = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
     stored.putLong(entry.endOffset).putInt(entry.storedSequences).flip();
-    List<UnknownTag> tags = new ArrayList<>(entry.tags);
-    tags.addFirst(new UnknownTag(STORED_SEQUENCES_TAG, stored));
-    return tags;
+    return Tags.with(entry.tags, STORED_SEQUENCES_TAG, stored);
   }
 
   /// Release 0.2 writes the tag back unchanged while the producer keeps writing, so it is valid

@@ -247,7 +247,8 @@ public final class ProducerStates {
   }
 
   /// Makes up for the missed batches with the producers of a later committed offset of the same
-  /// log.
+  /// log. A transaction that is open only there is not taken over: all its records so far are
+  /// deleted, so no consumer can read one, and its next batch opens it again.
   public void restoreMissed(ProducerStates complete, long nowNanos) {
     for (ProducerEntry entry : complete.entries()) {
       ProducerEntry own = find(entry.producerId);
