@@ -19,6 +19,7 @@ import urllib.request
 
 import kafka
 from copying import ACLS, Application, check_ledger, command, records, run
+from nodes import kill, spawn, start_command
 from rig import Broker, folder, gone, say
 
 WEED, GB = sys.argv[1], float(sys.argv[2]) if len(sys.argv) > 2 else 1
@@ -50,7 +51,7 @@ def start_s3(scratch, port, output):
     return subprocess.Popen(
         [WEED, "server", "-ip=127.0.0.1", f"-dir={scratch / 's3'}", "-master.telemetry=false", "-volume.max=64", "-s3",
          f"-s3.port={port}", f"-master.port={port + 1}", f"-volume.port={port + 2}", f"-filer.port={port + 3}",
-         "-s3.port.iceberg=0", f"-s3.config={scratch / 's3.json'}"], cwd=scratch, stdout=output, stderr=output, start_new_session=True)
+         "-s3.port.iceberg=0", f"-s3.config={scratch / 's3.json'}"], cwd=scratch, stdout=output, stderr=output)
 
 
 def fill(address):
@@ -122,10 +123,7 @@ def main():
     overrides = {"log_dirs": scratch / "cluster", "log_cleaner_backoff_ms": 1000, **SETTINGS}
     with open(scratch / "servers.out", "w") as output:
         s3 = start_s3(scratch, port, output)
-        nodes = subprocess.Popen(
-            command(None, "start", "--nodes", 3, "--override", f"port={port + 20}",
-                    *(word for key, value in overrides.items() for word in ("--override", f"{key.replace('_', '.')}={value}"))),
-            stdout=output, stderr=output, start_new_session=True)
+    nodes = spawn(start_command("--nodes", 3, overrides={"port": port + 20, **overrides}), scratch / "nodes.out")
     try:
         wait_for("S3", lambda: answers(f"http://127.0.0.1:{port}/status"))
         subprocess.run([WEED, "shell", f"-master=127.0.0.1:{port + 1}"], input=b"s3.bucket.create -name backups\n",
@@ -133,8 +131,7 @@ def main():
         wait_for("the cluster", lambda: subprocess.run(command(address, "cluster"), capture_output=True).returncode == 0)
         say(run(address, "backup", "s3://missing/main", code=1))
         before, ledger, last_ms = back_up(address, secret)
-        os.killpg(nodes.pid, signal.SIGKILL)
-        nodes.wait()
+        kill(nodes)
         gone(scratch / "cluster")
         timed(None, "backup", "prune", PLACE, *secret, "--keep", 1, "--execute")
         timed(None, "backup", "verify", PLACE, *secret)
@@ -147,10 +144,7 @@ def main():
         say(f"{earlier} until {until}")
         say("HOLDS")
     finally:
-        for process in s3, nodes:
-            if process.poll() is None:
-                os.killpg(process.pid, signal.SIGKILL)
-                process.wait()
+        kill(s3, nodes)
         gone(scratch)
 
 

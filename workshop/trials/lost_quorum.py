@@ -17,6 +17,7 @@ import subprocess
 import sys
 import time
 
+from nodes import kill, spawn, start_command
 from rig import HOME, folder, gone, say
 
 TODAY = str(HOME / "barnabas")
@@ -79,9 +80,9 @@ class Cluster:
 
     def launch(self, *nodes, launcher=TODAY):
         for node in nodes:
-            with open(self.root / f"{node}.log", "w") as log:
-                self.processes[node] = subprocess.Popen([launcher, "start", f"{node}.properties"], cwd=self.root,
-                                                        stdout=log, stderr=log)
+            log = self.root / f"{node}.log"
+            log.unlink(missing_ok=True)
+            self.processes[node] = spawn(start_command(f"{node}.properties", launcher=launcher), log, cwd=self.root)
 
     def start(self, *nodes, launcher=TODAY):
         self.launch(*nodes, launcher=launcher)
@@ -97,11 +98,7 @@ class Cluster:
         return (self.root / f"{node}.log").read_text()
 
     def kill(self, *nodes):
-        ending = [self.processes.pop(node) for node in nodes]
-        for process in ending:
-            process.kill()
-        for process in ending:
-            process.wait()
+        kill(*[self.processes.pop(node) for node in nodes])
 
     def run(self, *arguments, text="", code=0):
         done = subprocess.run([TODAY, *map(str, arguments)], input=text, capture_output=True, text=True, cwd=self.root,

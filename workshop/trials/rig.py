@@ -16,8 +16,8 @@ import threading
 import time
 
 from kafka import Connection
+from nodes import HOME, spawn, start_command
 
-HOME = pathlib.Path(os.environ.get("BARNABAS_HOME", pathlib.Path(__file__).resolve().parents[2]))
 TICKS = os.sysconf("SC_CLK_TCK")
 APACHE_JARS = os.environ.get("APACHE_JARS")
 
@@ -62,7 +62,6 @@ def apache(settings, port, jars, heap):
     if not (data / "meta.properties").exists():
         subprocess.run([java, *classes, "kafka.tools.StorageTool", "format", "-t", "rNLusdCaRleBHwG95vwUGA",
                         "-c", str(properties)], check=True, capture_output=True)
-    settings.clear()
     return [java, "-Xms1G", f"-Xmx{heap}", *COUNTED.split(), *classes, "kafka.Kafka", str(properties)]
 
 
@@ -105,17 +104,14 @@ class Broker:
         settings = {"listeners": f"PLAINTEXT://127.0.0.1:{self.port}", "log.dirs": str(self.data)}
         settings.update({key.replace("_", "."): value for key, value in self.overrides.items()})
         command = apache(settings, self.port, self.apache_jars, self.apache_heap) if self.apache_jars \
-            else [str(HOME / "barnabas"), "start"]
-        for key, value in settings.items():
-            command += ["--override", f"{key}={value}"]
+            else start_command(overrides=settings)
         if self.files_max:
             command = ["prlimit", f"--nofile={self.files_max}"] + command
         environment = dict(os.environ, BARNABAS_OPTS=f"{os.environ.get('BARNABAS_OPTS', '')} {self.options}")
         environment.update(self.environment)
         environment.setdefault("KAFKA_HEAP_OPTS", SMALL_MACHINE)
         began = time.monotonic()
-        with self.output.open("ab") as output:
-            self.process = subprocess.Popen(command, stdout=output, stderr=output, env=environment)
+        self.process = spawn(command, self.output, env=environment)
         while True:
             try:
                 connection = Connection(self.port, wait_s)

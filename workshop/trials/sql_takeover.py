@@ -18,12 +18,12 @@ import os
 import random
 import re
 import secrets
-import signal
 import ssl
 import subprocess
 import sys
 import time
 
+from nodes import kill, spawn, start_command
 from rig import HOME, folder, gone, say
 from sql_queries import EARLIEST, until
 
@@ -89,9 +89,7 @@ class Cluster:
             settings.write_text(SERVER.format(
                 node=node, voters=voters, port=self.port(node), voter_port=self.port(node) + 1,
                 sql_port=self.port(node) + 2, home=self.home, login=LOGIN.format(user="node", password=self.password)))
-            with (self.home / f"{node}.log").open("ab") as log:
-                self.processes[node] = subprocess.Popen([HOME / "barnabas", "start", settings], stdout=log, stderr=log,
-                                                        start_new_session=True)
+            self.processes[node] = spawn(start_command(settings), self.home / f"{node}.log")
         until(self.listens)
 
     def listens(self):
@@ -136,11 +134,7 @@ class Cluster:
         return (self.home / f"{node}.log").read_text(errors="replace")
 
     def kill(self, node):
-        """With its SQL server and Flink."""
-        process = self.processes.pop(node)
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(process.pid, signal.SIGKILL)
-        process.wait()
+        kill(self.processes.pop(node))
 
 
 def load(cluster, keys):

@@ -5,13 +5,13 @@ import http.client
 import json
 import os
 import pathlib
-import signal
 import subprocess
 import time
 from collections.abc import Callable
 from typing import Any
 
 from lost_quorum import Cluster
+from nodes import spawn
 from releases import HERE, JAVA, PORTS, WAIT_S, run
 from rig import HOME
 
@@ -46,32 +46,18 @@ class LoadedCluster(Cluster):  # type: ignore[misc]
     def begin(self, home: pathlib.Path) -> None:
         self.install(home)
         self.write_settings()
-        for node in self.nodes:
-            self.spawn(node, [self.installed / "barnabas", "start", f"{node}.properties"], self.root)
+        self.launch(*self.nodes, launcher=self.installed / "barnabas")
         self.start_load("load")
         self.until("the nodes serve", lambda: all(map(self.serves, self.nodes)))
         self.tool("cluster wait")
-
-    def spawn(self, name: int | str, command: list[Any], folder: pathlib.Path) -> None:
-        with open(self.root / f"{name}.log", "a") as log:
-            self.processes[name] = subprocess.Popen(command, cwd=folder, stdin=subprocess.PIPE, bufsize=0, stdout=log,
-                                                    stderr=log, start_new_session=True)
-
-    def kill(self, *names: int | str) -> None:
-        """With their child processes."""
-        for name in names:
-            self.processes[name].stdin.close()
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(self.processes[name].pid, signal.SIGKILL)
-        super().kill(*names)
 
     def start_load(self, folder: str) -> None:
         self.files_of_load = self.root / folder
         self.files_of_load.mkdir()
         jars = [jar for name in ("kafka-clients", "slf4j-api", "lz4-java", "zstd-jni")
                 for jar in HOME.glob(f"tools/target/dist/connect/worker/*{name}-*.jar")]
-        self.spawn("load", [*JAVA, "-cp", ":".join(map(str, jars)), HERE / "Load.java", self.servers],
-                   self.files_of_load)
+        self.processes["load"] = spawn([*JAVA, "-cp", ":".join(map(str, jars)), HERE / "Load.java", self.servers],
+                                       self.root / "load.log", cwd=self.files_of_load, stdin=subprocess.PIPE, bufsize=0)
 
     def load(self, *applications: str) -> None:
         self.processes["load"].stdin.write("".join(f"{each}\n" for each in applications).encode())
