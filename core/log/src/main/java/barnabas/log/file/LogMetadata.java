@@ -55,7 +55,7 @@ public record LogMetadata(
   }
 
   /// Whether an entry's recovery point still names the same bytes: no truncation came after the
-  /// entry, and compaction may not rewrite the point's segment.
+  /// entry, and the point's segment is not before the cut, where compaction rewrites segments.
   public boolean admits(Checkpoint.Entry entry) {
     return entry.generation() == generation && entry.point().segmentBase() >= cut.segmentBase();
   }

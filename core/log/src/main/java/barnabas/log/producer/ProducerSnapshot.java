@@ -38,8 +38,8 @@ public final class ProducerSnapshot {
     return states.isBlank() ? NONE : encode(ChecksummedFile.VERSION, offset, states);
   }
 
-  /// The bytes of the state without the batches from an offset on. A log that starts at this offset
-  /// needs them, to recognize the retries of earlier batches.
+  /// Encodes the producers' state with only the batches before `offset`. A log that starts there
+  /// needs this state to recognize the retries of those batches.
   public static ByteBuffer before(long offset, ProducerStates states) {
     return of(offset, states.before(offset));
   }

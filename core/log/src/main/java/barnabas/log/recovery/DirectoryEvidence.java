@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /// It changes no file, so `barnabas log inspect` sees the same as a start. Owned by one disk task.
 ///
 /// The constructor reads the small files. The caller then passes each frame of the journal to
-/// [#add], and ends with [#journalEnded]. This is the one place where recovery recognizes the names
-/// in the directory itself: a new kind of file or folder there starts in [#sortNames].
+/// [#add], and ends with [#journalEnded]. A file with a fixed name is read in the constructor;
+/// folders, whose names vary, are recognized in [#sortNames].
 final class DirectoryEvidence {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryRecovery.class);
 

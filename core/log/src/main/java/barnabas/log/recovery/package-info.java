@@ -2,7 +2,8 @@
 ///
 /// Any file may be behind the others, damaged, missing or an older copy. Recovery must still keep
 /// three rules. An acknowledged record is served or reported as damaged, but never cut off
-/// silently. No offset is assigned twice. A record that was deleted or truncated does not return.
+/// silently. No offset is assigned twice. A record does not return once its deletion or
+/// truncation is complete.
 ///
 /// ```
 /// read     DirectoryEvidence   clean-shutdown, checkpoint, summaries, each log's facts
@@ -27,12 +28,23 @@
 /// The load of an unloaded log and the end of a truncation ([barnabas.log.recovery.LogCut]) use the
 /// same decision. [barnabas.log.recovery.LogInspection] shows it without changing a file.
 ///
-/// **A new kind of file in a log's folder** gets a class in the package `file`, and is recognized
-/// in [barnabas.log.recovery.LogListing]. If a crash can leave it wrong, it gets an action in
-/// [barnabas.log.recovery.RecoveryPlan], which the decision chooses and `LogRecovery` applies.
-/// `MoveAccess` must copy it to another directory, and `LogInspection.faults` should check it. **A
-/// new kind of file in the directory itself** is read in `DirectoryEvidence`. Either kind is listed
-/// in docs/format/log.md, and `DamagedNodeTest` then damages it in every way.
+/// **A new kind of file in a log's folder** needs these steps:
+///
+/// 1. A class in the package `file`, or in `producer` if the file has producers' state.
+/// 2. Its name in [barnabas.log.recovery.LogListing]. If a crash can leave the file wrong, an
+///    action in [barnabas.log.recovery.RecoveryPlan], which the decision chooses and `LogRecovery`
+///    applies.
+/// 3. If the file names offsets or positions, a rule for a truncation (`LogTruncation`) and for an
+///    emptied log (`LogRestart`).
+/// 4. A copy in `MoveAccess` when the log moves to another directory, and a check in
+///    `LogInspection.faults`.
+///
+/// **A new kind of file in the directory itself** is read in `DirectoryEvidence`, and changed in
+/// `DirectoryRecovery`. `DirectoryFormat` checks its version, and the command's `FolderCheck` must
+/// know its name.
+///
+/// Either kind is listed in docs/format/log.md and versions.md. `DamagedNodeTest` damages each
+/// listed kind in every way, and fails until its `UsedDisks` has such a file.
 ///
 /// Everything here runs in disk tasks.
 @org.jspecify.annotations.NullMarked
