@@ -31,7 +31,7 @@ class CommandTreeTest {
   }
 
   @Test
-  void eachOptionWithTheStandardHelpOfADryRunMarksItsOutput() {
+  void everyDryRunOptionWithTheStandardHelpTextHasTheMarksOutputAnnotation() {
     assertThat(all(MAIN).flatMap(one -> one.options().stream()))
         .filteredOn(one -> List.of(one.description()).contains(ChangeOptions.DRY_RUN_HELP))
         .isNotEmpty()

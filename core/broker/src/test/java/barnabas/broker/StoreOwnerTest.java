@@ -242,7 +242,7 @@ class StoreOwnerTest {
   }
 
   @Test
-  void aTakeOverNamesUnverifiedRecordsIfTheOverlappingObjectIsDamaged() throws IOException {
+  void aTakeOverReportsRecordsAsUnverifiedIfTheOverlappingObjectIsDamaged() throws IOException {
     settings.remove("log.segment.delete.delay.ms");
     Site site = uploaded(1, "500");
     uploadTwoObjects(site);

@@ -35,7 +35,7 @@ final class ShareRenewalTest {
   }
 
   @Test
-  void aRenewalThatTheBrokerLacksDoesNotEndTheSession() {
+  void aRenewalFailsAtAnOldBrokerButTheSessionContinues() {
     proxy.always(ApiKey.API_VERSIONS, new FaultProxy.Action.Change(ShareRenewalTest::noRenewals));
     AcquiredRecord record = acquire();
 

@@ -47,7 +47,7 @@ class TierStoreTest {
   }
 
   @Test
-  void aFolderWhoseNameNoFileSystemAllowsIsEmpty() throws IOException {
+  void listingAFolderWithAnIllegalNameReturnsNothing() throws IOException {
     assertThat(new FolderStore(folder).list("da\0ta/")).isEmpty();
   }
 

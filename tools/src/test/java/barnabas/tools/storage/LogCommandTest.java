@@ -106,7 +106,7 @@ class LogCommandTest {
   }
 
   @Test
-  void inspectShowsHowAStartRecoversALogAndChangesNothing() throws IOException {
+  void inspectShowsTheRecoveryPlanOfALogWithoutChangingFiles() throws IOException {
     assertThat(run("inspect", log).done().getLast())
         .matches(log + " +t +0 +valid +valid +missing +0 +3001 +3001 +(none|snapshot)[ -]*");
     Path facts = file(".log").resolveSibling("facts");

@@ -35,19 +35,19 @@ class StockClientsTest {
   private static final String SHAPES = "shapes";
 
   @TestFactory
-  Stream<DynamicContainer> mainClients() {
+  Stream<DynamicContainer> theJavaClientAndLibrdkafkaBehaveAsDocumented() {
     return quickSuites(MAIN::contains);
   }
 
   @TestFactory
   @Tag("slow")
-  Stream<DynamicContainer> otherClients() {
+  Stream<DynamicContainer> otherClientsBehaveAsDocumented() {
     return quickSuites(name -> !MAIN.contains(name) && !name.equals(SHAPES));
   }
 
   @TestFactory
   @Tag("long")
-  Stream<DynamicContainer> shapesOfLogs() {
+  Stream<DynamicContainer> everyClientReadsTheSameRecordsFromEachKindOfLog() {
     return quickSuites(SHAPES::equals);
   }
 

@@ -52,7 +52,7 @@ class ScheduleTest {
   }
 
   @Test
-  void aSecondLaneJoinsAModuleOnlyForEnoughWork() {
+  void anotherLaneJoinsAModuleOnlyIfEnoughWorkIsLeft() {
     var schedule = new Schedule(List.of(job("a", "A", 90), job("a", "B", 60), job("a", "C", 2)));
 
     assertThat(schedule.next(null).selectors()).containsExactly("A");

@@ -54,14 +54,14 @@ class TestRunTest {
   }
 
   @Test
-  void aFailureFailsTheRunAndIsNamed() throws Exception {
+  void aFailedTestFailsTheRunAndItsNameIsPrinted() throws Exception {
     assertThat(run("slow | !slow", "passes", "isSlow")).isFalse();
 
     assertThat(console.toString(UTF_8)).contains("FAILED barnabas.queue.Samples#isSlow", "wrong");
   }
 
   @Test
-  void anEndedJvmFailsTheRunAndLaterJobsStillRun() throws Exception {
+  void aJvmThatExitsEarlyFailsTheRunButLaterJobsStillRun() throws Exception {
     assertThat(run("!slow", "exits", "passes")).isFalse();
 
     assertThat(console.toString(UTF_8)).contains("its JVM has ended", "2 tests have run");

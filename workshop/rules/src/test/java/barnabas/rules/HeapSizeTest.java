@@ -37,7 +37,7 @@ class HeapSizeTest {
   }
 
   @Test
-  void everyExceptionIsStillNeeded() {
+  void everyEntryOfTheAllowListIsStillNeeded() {
     assertThat(ALLOWED).filteredOn(each -> readers.stream().noneMatch(each::covers)).isEmpty();
   }
 

@@ -24,12 +24,12 @@ class SizeRuleTest {
   private static final List<Size> LONG_FILE = List.of(new Size(FILE, "A.java", 501));
 
   @Test
-  void whatIsAtItsLimitNeedsNoEntry() {
+  void aSizeAtItsLimitNeedsNoEntry() {
     assertThat(faults(AT_LIMITS, "# A comment: no entry.\n\n")).isEmpty();
   }
 
   @Test
-  void whatIsOverItsLimitNeedsAnEntry() {
+  void aSizeOverItsLimitNeedsAnEntry() {
     List<Size> sizes =
         AT_LIMITS.stream().map(at -> new Size(at.kind(), at.name(), at.count() + 1)).toList();
 
@@ -42,7 +42,7 @@ class SizeRuleTest {
   }
 
   @Test
-  void anEntryExcusesOnlyItsSubject() {
+  void anEntryForAFileDoesNotExcuseItsMethods() {
     List<Size> sizes = List.of(new Size(FILE, "A.java", 501), new Size(METHOD, "A.java#run", 61));
 
     assertThat(faults(sizes, "file A.java: One table: a row for each key."))
@@ -59,7 +59,7 @@ class SizeRuleTest {
   }
 
   @Test
-  void anEntryForWhatIsSmallOrGoneIsNoLongerNeeded() {
+  void anEntryIsAFaultIfItsCodeIsWithinTheLimitOrGone() {
     assertThat(faults(AT_LIMITS, "file A.java: One table.\npackage gone: Shared internals."))
         .containsExactly(
             "file A.java: the entry is no longer needed",
@@ -67,13 +67,13 @@ class SizeRuleTest {
   }
 
   @Test
-  void aSubjectHasOneEntry() {
+  void aDuplicateEntryIsAFault() {
     assertThat(faults(LONG_FILE, "file A.java: One table.\nfile A.java: One list."))
         .containsExactly("file A.java: listed twice");
   }
 
   @Test
-  void filesAndMethodsAreMeasuredEverywhereAndPackagesInTheProduct(@TempDir Path root)
+  void testSourcesCountForFileAndMethodSizesButNotForPackageSizes(@TempDir Path root)
       throws IOException {
     String product = "m/src/main/java/barnabas/a/A.java";
     String test = "m/src/test/java/barnabas/a/B.java";

@@ -13,7 +13,7 @@ class SizesTest {
   private static final Path EXCEPTIONS = Path.of("src/test/resources/size-exceptions.txt");
 
   @Test
-  void exactlyWhatIsOverALimitIsListedWithAReason() throws IOException {
+  void allCodeOverALimitIsListedWithAReasonAndNothingElseIsListed() throws IOException {
     var sizes = Sizes.of(Sources.ROOT, Sources.java());
 
     assertThat(SizeRule.faults(sizes, Sources.read(EXCEPTIONS)))

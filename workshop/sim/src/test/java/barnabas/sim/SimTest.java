@@ -43,7 +43,7 @@ final class SimTest {
   /// The long tests run enough seeds to meet every fault.
   @Test
   @Tag("slow")
-  void singleNodesAndClustersKeepEveryPromiseInTheirFirstSeeds() {
+  void singleNodesAndClustersKeepEveryGuaranteeWithTheFirstFewSeeds() {
     LongStream seeds =
         LongStream.concat(
             LongStream.range(0, FEW_SINGLE_NODES).map(SimTest::seed),
@@ -56,7 +56,7 @@ final class SimTest {
 
   @Test
   @Tag("long")
-  void everyPromiseHoldsAndEveryFaultIsMet() {
+  void everyGuaranteeHoldsAndEveryKindOfFaultOccurs() {
     LongStream first =
         LongStream.concat(
             LongStream.range(0, Math.min(SEEDS, FIRST_SEEDS)).map(SimTest::seed), withEmptyDisks());

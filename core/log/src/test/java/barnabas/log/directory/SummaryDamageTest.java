@@ -50,7 +50,7 @@ class SummaryDamageTest extends UnloadFixture {
   }
 
   @Test
-  void aDamagedCellIsRefusedAndKeepsItsOffsets() throws IOException {
+  void aDamagedBatchOfASmallLogIsNotServedAndItsOffsetIsNotReused() throws IOException {
     stoppedWith("a", "b");
     w.medium().flipBit(SummaryFile.SMALL_LOGS, FIRST_BATCH + 30, 0);
     w.restart();
@@ -87,7 +87,7 @@ class SummaryDamageTest extends UnloadFixture {
   }
 
   @Test
-  void missingCellsAreRefusedAndKeepTheirOffsets() throws IOException {
+  void ifTheFileOfSmallLogsIsLostReadsAreRefusedAndNoOffsetIsReused() throws IOException {
     stoppedWith("a", "b");
     w.medium().lose(SummaryFile.SMALL_LOGS);
     w.restart();

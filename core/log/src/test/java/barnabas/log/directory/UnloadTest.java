@@ -188,7 +188,7 @@ class UnloadTest extends UnloadFixture {
   }
 
   @Test
-  void aStartWorksIfTheDiskFilledBetweenALogsCellAndItsSlot() {
+  void aRestartSucceedsIfTheDiskHadSpaceForALogsCellButNotForItsSlot() {
     w.start();
     w.crowd();
     w.checkpoint();
@@ -228,7 +228,7 @@ class UnloadTest extends UnloadFixture {
   }
 
   @Test
-  void distantLogsGetTheirCellsOnlyAfterManyLogsWereUsed() {
+  void diskSpaceIsReservedForSixteenSmallLogsAtATimeUntilManyAreInUse() {
     w.start();
     w.crowd();
     List<PartitionLog> logs = new ArrayList<>();
@@ -297,7 +297,7 @@ class UnloadTest extends UnloadFixture {
   }
 
   @Test
-  void recordsLeaveTheirCellWithTheirLog() throws IOException {
+  void aSmallLogsCellIsErasedWhenTheLogIsDeletedOrGetsAFolder() throws IOException {
     crowdedWith("deleted");
     unload();
     assertThat(smallLogs()).contains("deleted");

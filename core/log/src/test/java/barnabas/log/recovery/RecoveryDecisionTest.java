@@ -35,7 +35,7 @@ class RecoveryDecisionTest {
   }
 
   @Test
-  void noRecordReturnsThatAnySourceCallsDeleted() {
+  void aRecordThatAnySourceShowsAsDeletedStaysDeleted() {
     assertAlways(
         (each, plan) ->
             newestEntries(each).allMatch(entry -> plan.facts().startOffset() >= entry.startOffset())
@@ -44,7 +44,7 @@ class RecoveryDecisionTest {
   }
 
   @Test
-  void withUsableFactsTheStartOffsetIsOneThatWasStored() {
+  void withAUsableFactsFileTheStartOffsetIsNeverGuessed() {
     assertAlways(
         (each, plan) ->
             plan.factsGuessed()
@@ -104,7 +104,7 @@ class RecoveryDecisionTest {
   }
 
   @Test
-  void afterACrashTheFactsAreDurableBeforeASegmentIsDeleted() {
+  void afterACrashTheFactsFileIsDurableBeforeASegmentIsDeleted() {
     assertAlways(
         (each, plan) -> {
           List<Action> actions = plan.repairs().stream().map(Repair::action).toList();
@@ -117,7 +117,7 @@ class RecoveryDecisionTest {
   }
 
   @Test
-  void factsThatDifferFromTheirFileAreStored() {
+  void theFactsFileIsRewrittenIfThePlannedMetadataDiffersFromIt() {
     assertAlways(
         (each, plan) ->
             plan.facts().equals(each.facts().content)
@@ -125,7 +125,7 @@ class RecoveryDecisionTest {
   }
 
   @Test
-  void aStoredStateOfProducersIsUsedOnlyIfAllLaterBatchesAreThere() {
+  void aStoredProducerStateIsUsedOnlyIfAllLaterBatchesStillExist() {
     assertAlways(
         (_, plan) ->
             plan.producers() == Producers.REPLAY
@@ -175,7 +175,7 @@ class RecoveryDecisionTest {
     "LogSources, isBeforeCut, theRecoveryPointIsNeverInASegmentThatCompactionMayHaveRewritten",
     "RecoveryDecision, hasBegunAgain, aSegmentWithReadableOffsetsIsDeletedOnlyIfItIsFromBeforeTheLogWasEmptied"
   })
-  void aRuleFailsWithoutItsSafeguard(String type, String method, String rule) throws Exception {
+  void aTestFailsIfItsSafeguardIsRemoved(String type, String method, String rule) throws Exception {
     Object mutant = new Mutant("log.recovery." + type, method, "log").create(getClass());
 
     assertThat(Mutant.fails(mutant, rule)).isTrue();

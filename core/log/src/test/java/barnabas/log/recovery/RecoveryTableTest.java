@@ -33,7 +33,7 @@ class RecoveryTableTest {
   private final StringBuilder table = new StringBuilder(HEADER);
 
   @Test
-  void theFormatPageShowsWhatTheFunctionDecides() throws IOException {
+  void theTableInTheDocsMatchesTheRecoveryDecisions() throws IOException {
     addCrashes();
     addDamage();
     addEmptiedLogs();

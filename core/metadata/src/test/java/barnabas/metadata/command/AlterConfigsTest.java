@@ -116,7 +116,7 @@ class AlterConfigsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"_schemas", "_barnabas_sql", "barnabas-connect-offsets"})
-  void replacingAllConfigsOfAServicesTopicKeepsTheUnnamedOnes(String name) {
+  void replacingAllConfigsOfAServiceTopicKeepsTheConfigsThatTheRequestOmits(String name) {
     var topic = ConfigResource.topic(name);
     rulings.created(name, 1, 1);
     alter(topic, "cleanup.policy", SET, "compact");

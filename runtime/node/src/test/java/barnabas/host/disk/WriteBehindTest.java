@@ -43,7 +43,7 @@ final class WriteBehindTest implements FileOptimizations {
 
   @ParameterizedTest
   @CsvSource({"100000, 0", "900000, 500"})
-  void oldBytesAreWrittenOnlyOnANetworkVolume(long latencyNanos, long bytes) {
+  void aFewOldDirtyBytesAreWrittenBackOnlyOnANetworkVolume(long latencyNanos, long bytes) {
     budget.synced(4096, latencyNanos);
     behind.written(file, 0, 500, 0);
 

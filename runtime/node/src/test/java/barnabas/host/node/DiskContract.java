@@ -243,7 +243,7 @@ abstract class DiskContract extends PortContract {
   }
 
   @Test
-  void aDurableFileTakesWholeSectorsAndGivesThemBack() {
+  void wholeSectorsWrittenToADurableFileCanBeReadBack() {
     ByteBuffer sectors =
         Arena.ofAuto().allocate(2L * Folder.SECTOR_BYTES, Folder.SECTOR_BYTES).asByteBuffer();
     sectors.put(0, "first".getBytes(UTF_8)).put(Folder.SECTOR_BYTES, "second".getBytes(UTF_8));

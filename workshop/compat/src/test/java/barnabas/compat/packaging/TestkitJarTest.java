@@ -181,7 +181,7 @@ public class TestkitJarTest {
   }
 
   @Test
-  void itIsSmallerThanKafkasClient() throws IOException {
+  void theJarIsSmallerThanTheKafkaClientsJar() throws IOException {
     assertThat(Files.size(jar())).isLessThan(BYTES_MAX);
   }
 }
