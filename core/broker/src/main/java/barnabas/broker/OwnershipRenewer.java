@@ -353,7 +353,7 @@ final class OwnershipRenewer {
     return Ownership.mayChange(shard.image(), store, node.id());
   }
 
-  /// Odd, because 0 marks a token that was never stored.
+  /// Returns a random odd number, and so never 0. The nonce 0 marks a token that was never stored.
   private int drawNonce() {
     return (int) randomness.nextLong() | 1;
   }

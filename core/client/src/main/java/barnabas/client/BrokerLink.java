@@ -67,7 +67,8 @@ final class BrokerLink {
     return versions.apiVersions();
   }
 
-  /// Whether the broker, at the last connection, served an API only in earlier versions.
+  /// Whether the broker's highest version of `api` was below `version` on the last connection.
+  /// False if the broker has not listed that API.
   boolean predates(ApiKey api, int version) {
     return versions.predates(api, version);
   }

@@ -214,7 +214,7 @@ public final class Cluster {
     overLink(brokerId, reply, link -> link.sendUnanswered(call, sent, reply));
   }
 
-  /// Whether a broker is known to serve an API only in earlier versions.
+  /// Whether a broker's highest version of `api` is known to be below `version`.
   boolean predates(int brokerId, ApiKey api, int version) {
     BrokerLink link = links.get(brokerId);
     return link != null && link.predates(api, version);

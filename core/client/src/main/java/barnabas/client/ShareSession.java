@@ -152,7 +152,8 @@ final class ShareSession {
           "the connection to its broker was lost, so the record will be delivered again");
       return;
     }
-    // A request that fails would end the session, and all its records would be delivered again.
+    // An older broker does not support renewals. A failed request would end the share session, and
+    // all records of the session would be delivered again. So the renewal is not sent.
     if (verdict == AcquiredRecord.AcknowledgeType.RENEW
         && cluster.predates(brokerId, ApiKey.SHARE_ACKNOWLEDGE, RENEWAL_SINCE)) {
       reply.failed(ErrorCode.UNSUPPORTED_VERSION, "the broker is too old to renew a lock");

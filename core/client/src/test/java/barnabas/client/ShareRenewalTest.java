@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// A share consumer renews a lock at a broker that may be too old for that (KIP-1222).
+/// Checks the renewal of a record's lock by a share consumer (KIP-1222), also at a broker that is
+/// too old to support renewals.
 final class ShareRenewalTest {
   private final SimWorld world = new SimWorld(1);
   private final RealBroker broker = new RealBroker(world, new Network.Address("proxy", 9092));
@@ -47,7 +48,7 @@ final class ShareRenewalTest {
   private AcquiredRecord acquire() {
     broker.write(0, 1);
     node.loop("l").post(() -> consumer.subscribe(List.of("t")));
-    // A new queue begins at the end of the log, when it is first polled.
+    // A new share group starts at the offset where the log ends at the group's first poll.
     poll();
     broker.write(1, 2);
     return poll().getFirst();

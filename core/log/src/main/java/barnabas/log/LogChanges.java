@@ -97,15 +97,16 @@ final class LogChanges {
     changeNext();
   }
 
-  /// Stores the producers of deleted batches that a full disk has refused.
+  /// Tries again to store the producer state of deleted batches, if the last attempt failed because
+  /// the disk was full.
   void storeProducersIfDue() {
     if (producersUnstored && !changing && cuts == 0) {
       storeProducers();
     }
   }
 
-  /// Stores the producers of deleted batches for the current start offset, and deletes the segments
-  /// before it.
+  /// Stores the producer state of the batches before the current start offset, and deletes the
+  /// segments before that offset.
   void storeProducers() {
     if (state.metadata().startOffset() > 0) {
       moveStart(
@@ -115,8 +116,10 @@ final class LogChanges {
     }
   }
 
-  /// Without their stored state, a crash loses the producers of unsynced batches, and the fact that
-  /// a replica must fetch those of missed batches.
+  /// The limit for the start offset while the producer state can't be stored. After a crash, that
+  /// state can be rebuilt only from synced batches. And if the state lacks damaged batches, a
+  /// replica must keep those batches, or it would forget in a crash that it must fetch their
+  /// producers.
   private long replayableOffset() {
     long synced = state.offsets().synced();
     return state.producers().missed() instanceof Damage missed && state.listener().isReplicated()
@@ -188,8 +191,9 @@ final class LogChanges {
   /// @param coveredOffset the producer state does not depend on the batches before this offset
   private record StoredProducers(boolean hadSpace, long coveredOffset) {}
 
-  /// Frees space for the producers of deleted batches and tries again: first from the batches
-  /// before `covered`, then from the write cache's reserve.
+  /// Frees disk space for the producer state of deleted batches, and then tries again to move the
+  /// start offset. The space comes first from deleting the batches before `covered`, and then from
+  /// the write cache's reserve.
   private void makeSpace(long start, long covered, int reserveBytes, Outcome<Long> moved) {
     if (covered > state.metadata().startOffset()) {
       moveStartNow(

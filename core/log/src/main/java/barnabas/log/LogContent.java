@@ -13,10 +13,10 @@ import java.util.List;
 /// is an [UnloadedLog] with only a summary, a [SmallLog] with a few batches on the heap, or a
 /// [SegmentedLog] with open files.
 ///
-/// Only a [SegmentedLog] can have open transactions, known damage or work on files. The methods
-/// with a body give the answer for the other two forms, so that a caller neither tests the form nor
-/// loads a log only to learn that there is nothing to do. An operation that differs in all three
-/// forms is a `switch` in its caller.
+/// Only a [SegmentedLog] can have open transactions, known damage or work on files. The default
+/// implementations here serve the other two forms. So a caller need not test the form, or load a
+/// log only to learn that there is nothing to do. An operation that differs in all three forms is a
+/// `switch` in its caller.
 abstract sealed class LogContent permits UnloadedLog, SmallLog, SegmentedLog {
   final LogOffsets offsets;
 
@@ -24,7 +24,7 @@ abstract sealed class LogContent permits UnloadedLog, SmallLog, SegmentedLog {
     this.offsets = offsets;
   }
 
-  /// Whether the log's batches are stored without a folder of their own.
+  /// Whether the log has no folder of its own, and keeps its batches in the file `small-logs`.
   abstract boolean isSmall();
 
   abstract long sizeBytes();
@@ -45,7 +45,7 @@ abstract sealed class LogContent permits UnloadedLog, SmallLog, SegmentedLog {
     return List.of();
   }
 
-  /// Whether the log has damaged batches, or lacks the producers of such batches.
+  /// Whether the log has damaged batches, or its producer state lacks batches that were damaged.
   boolean needsRepair() {
     return false;
   }
@@ -70,6 +70,6 @@ abstract sealed class LogContent permits UnloadedLog, SmallLog, SegmentedLog {
 
   void syncFiles() {}
 
-  /// Releases the log's files, or its place in the journal.
+  /// Releases the log's files or, for a small log, its place in the journal.
   void close(Refusal refusal) {}
 }

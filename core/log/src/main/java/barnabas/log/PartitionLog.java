@@ -369,8 +369,9 @@ public final class PartitionLog {
     }
   }
 
-  /// Drops all records and epochs, durably: the log is empty and begins at `offset`. Its state is
-  /// then that of the given bytes (`ProducerSnapshot.before`). Otherwise like [#truncate].
+  /// Drops all records and epochs, durably: the log is empty and begins at `offset`. The producer
+  /// state is replaced with `producers`, as encoded by `ProducerSnapshot.before`. Otherwise like
+  /// [#truncate].
   public void restartAt(
       long offset, ByteBuffer producers, BooleanSupplier wanted, Outcome<Long> restarted) {
     cut(changes -> changes.restartAt(offset, producers, restarted), wanted, restarted);

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The broker incarnation that last used a log directory: a small text file at its root. Comparing
-/// it with the last incarnation in the metadata detects a disk restored from an older copy.
+/// The broker incarnation that last used a log directory: a small text file at its root. A disk
+/// that was restored from an older copy is detected by comparing this file with the last
+/// incarnation in the metadata.
 ///
 /// ```
 /// version=1
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// @param begun the id with which the latest incarnation registers
 /// @param before the incarnation in the metadata at that time; zero once `begun` has registered
 /// @param epoch the broker epoch of the previous incarnation
-/// @param turn a counter within an incarnation; it advances only once all directories have it
+/// @param turn a counter within an incarnation; it advances only once all directories have stored
+///   the current value
 public record IncarnationMarker(Uuid begun, Uuid before, long epoch, long turn) {
 
   /// The name of the file.

@@ -5,8 +5,9 @@
 ///
 /// Start with [Consensus], the controller's view: propose an entry, receive the committed entries
 /// in order, and learn the leader. [Quorum] implements that interface. At startup, [MetadataOpen]
-/// reads the disk, and [Formation] finds or forms a cluster if the disk belongs to none. [Driver]
-/// then connects the state machine in `barnabas.quorum.raft` to the disk and to other nodes:
+/// reads the disk, and [Formation] finds or forms a cluster if the disk belongs to no cluster yet.
+/// [Driver] then connects the state machine in `barnabas.quorum.raft` to the disk and to other
+/// nodes:
 ///
 /// ```
 /// propose --> Driver --> Raft --+--> WriteAheadLog   writes and syncs --+
@@ -20,8 +21,8 @@
 ///
 /// - A node learns of its own leadership only after receiving all entries that earlier leaders have
 ///   committed, so the controller never decides on stale state.
-/// - A cluster is formed only when all configured voters report empty disks. With a majority as the
-///   rule, two of three voters that had lost their disks would form a second cluster.
+/// - A cluster is formed only when all configured voters report empty disks. If a majority were
+///   enough, two of three voters could lose their disks and then form a second cluster.
 /// - A [RecordGroup] is written only after the previous group was synced. An invalid group before a
 ///   valid one is therefore corruption, and is not cut off as an interrupted write.
 /// - A [LogFile] ends in preallocated space, so a voter with a full disk can still vote and lead.

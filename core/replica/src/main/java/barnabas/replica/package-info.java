@@ -28,7 +28,8 @@
 ///   created. So a late callback from an old epoch changes nothing.
 /// - Requests to a replica that is about to lead wait in order, so a producer gets no error in the
 ///   middle of its batches.
-/// - Time is counted in ticks that ran, so a paused broker does not blame its peers for the pause.
+/// - Timeouts count the timer ticks that have run, not the elapsed time. So a broker that was
+///   paused does not take its own pause for a failure of its peers.
 /// - [ReplicaHealth] makes a replica with a hung disk resign from the ISR and the leadership, so
 ///   that one disk does not stall the partition.
 @org.jspecify.annotations.NullMarked

@@ -8,12 +8,13 @@ public final class OwnTimestamps {
   /// Selects the offset after the last tombstone or marker that compaction has removed.
   public static final long PURGED = -1700;
 
-  /// Whether a reader that began without rows can ignore a rise of the [#PURGED] offset. Compaction
-  /// purges a tombstone only `delete.retention.ms` after it has removed the key's records, so a
-  /// quicker reader has seen none of those. Half of the time is left for a pass of compaction that
-  /// was under way at the beginning.
+  /// Whether a reader that began with no rows can ignore a rise of the [#PURGED] offset. Compaction
+  /// removes a key's older records first, and the tombstone at least `delete.retention.ms` later. A
+  /// reader that began less than that time ago has not seen the older records, and so does not need
+  /// the tombstone. This method allows only half of that time, as a margin for a compaction pass
+  /// that was already running when the reader began.
   ///
-  /// @param deleteRetentionMs the lowest value since the reader began
+  /// @param deleteRetentionMs the lowest `delete.retention.ms` since the reader began
   public static boolean outrunsPurges(Duration reading, long deleteRetentionMs) {
     return reading.toMillis() < deleteRetentionMs / 2;
   }

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 /// A [DiskFile] or [Folder] method that may block is called only inside a task.
 public interface Disk {
 
-  /// A device whose fastest synced write takes this long counts as a network volume.
+  /// A device whose fastest synced write takes at least this long counts as a network volume.
   long NETWORK_VOLUME_NANOS = 250_000;
 
   /// The path of the directory, for logs and DescribeLogDirs.

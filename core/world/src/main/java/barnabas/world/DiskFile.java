@@ -23,10 +23,11 @@ public interface DiskFile extends ReadableFile {
     }
   }
 
-  /// Appends like [#write(long, List)], but bypasses the page cache for the sectors that are
-  /// aligned in memory as in the file. This is not a sync.
+  /// Appends like [#write(long, List)], but bypasses the page cache for each whole sector of the
+  /// file whose bytes are also sector-aligned in memory. This is not a sync.
   ///
-  /// @param position the file's size, so that no reader can hold a page that is written directly
+  /// @param position must be the file's size. A direct write into existing bytes could leave a
+  ///   reader with a stale page of the page cache
   default void writeUncached(long position, List<ByteBuffer> sources) throws IOException {
     write(position, sources);
   }
@@ -59,8 +60,8 @@ public interface DiskFile extends ReadableFile {
   /// Closes the file once the last slice of it is released. Callable on a loop and in a task.
   void close();
 
-  /// Reads a range into the page cache, if sending it would wait for a network volume. Callable on
-  /// a loop.
+  /// Reads a range into the page cache in the background, if sending the range to a socket would
+  /// otherwise have to wait for a network volume. Callable on a loop.
   ///
   /// @param done runs on `owner` after the read, even a failed one
   /// @return false if there is nothing to read, and `done` will not run

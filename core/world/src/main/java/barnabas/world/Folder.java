@@ -15,9 +15,9 @@ public interface Folder {
   /// Opens a file for reading and writing; creates it if there is none.
   DiskFile open(String path) throws IOException;
 
-  /// Opens a file whose writes go past the page cache and are durable when they return (O_DIRECT
-  /// and O_DSYNC), where the file system has that, else with O_DSYNC alone. Positions, lengths and
-  /// buffers must be multiples of [#SECTOR_BYTES]; buffers direct and aligned.
+  /// Opens a file whose writes bypass the page cache and are durable when they return (O_DIRECT and
+  /// O_DSYNC). If the file system lacks O_DIRECT, only O_DSYNC is used. Positions and lengths must
+  /// be multiples of [#SECTOR_BYTES], and buffers must be direct and aligned to that size.
   DiskFile openDurable(String path) throws IOException;
 
   /// A buffer for files of [#openDurable], filled with zeros.
@@ -99,8 +99,9 @@ public interface Folder {
   }
 
   /// Runs a step for each item, and returns the results in the items' order. A real disk runs
-  /// several steps at a time, so the steps must share no file and no mutable state. If one fails,
-  /// later ones may not run; none is still running when this method ends.
+  /// several steps at a time, so the steps must share no file and no mutable state. If a step
+  /// fails, later steps may be skipped. No step is still running when this method returns or
+  /// throws.
   default <T, R> List<R> map(List<T> items, Step<T, R> step) throws IOException {
     List<R> results = new ArrayList<>();
     for (T item : items) {

@@ -13,8 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 
-/// A file held open by a native Linux descriptor, so that its space outlives its name. Used by one
-/// thread at a time.
+/// A file held open by a native Linux descriptor, so that its disk space stays allocated after the
+/// file is unlinked. Used by one thread at a time.
 final class HeldFile implements Closeable {
   /// With pages of 4 KiB, no folio of the page cache is larger. A cut inside a folio zeroes the
   /// rest of it, although `sendfile` may have handed that to a socket.

@@ -29,9 +29,9 @@ final class HugePages {
 
   private HugePages() {}
 
-  /// A direct buffer, aligned to a sector, that lives as long as the process. It is ordinary memory
-  /// if it is smaller than a huge page, or if the system has none. The first call takes some tens
-  /// of milliseconds.
+  /// A direct buffer, aligned to a sector, that lives as long as the process. The buffer uses
+  /// ordinary pages if it is smaller than a huge page, or if the system has no huge pages. The
+  /// first call takes some tens of milliseconds.
   @SuppressWarnings("restricted")
   static ByteBuffer buffer(int bytes) {
     if (!"Linux".equals(System.getProperty("os.name"))) {

@@ -230,6 +230,6 @@ record StoredCluster(String clusterId, String origin, StatePart metadata, Cluste
     return folder.read(store, path -> problems.accept(path + " is damaged or missing"));
   }
 
-  /// A damaged or missing object with the metadata of a cluster.
+  /// A stored object that should have a cluster's metadata, but is damaged or missing.
   private record Unreadable(String clusterId, String origin, String problem) {}
 }

@@ -33,7 +33,8 @@ final class ConnectRest {
     }
 
     /// Whether the error is transient and nothing was changed, so that a retry is safe. Connect
-    /// answers 409 for a rebalance and for a name that is taken; only the message tells them apart.
+    /// answers 409 both during a rebalance and for a name that is taken. Only the message tells the
+    /// two cases apart.
     boolean isRetriable(String method) {
       return status == HttpURLConnection.HTTP_UNAVAILABLE
           || (status == HttpURLConnection.HTTP_BAD_GATEWAY && method.equals("GET"))

@@ -74,8 +74,8 @@ public final class ResultStream extends EscapingStream {
     return checkError();
   }
 
-  /// The write error, unless it was a broken pipe; null if there was none. The JDK has no type for
-  /// a broken pipe, so only the message shows one.
+  /// The write error, unless it was a broken pipe; null if there was none. The JDK has no exception
+  /// type for a broken pipe, so that case is recognized by the message.
   public @Nullable String writeError() {
     boolean lost = closed() && !target.why.toLowerCase(Locale.ROOT).contains("broken pipe");
     return lost ? target.why : null;

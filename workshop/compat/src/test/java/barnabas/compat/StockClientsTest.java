@@ -31,7 +31,8 @@ class StockClientsTest {
   /// Most other clients are built on one of these two.
   private static final Set<String> MAIN = Set.of("java-4.4.0", "librdkafka");
 
-  /// This suite alone starts eight clients.
+  /// The suite in which every client reads many kinds of log. It starts eight clients, so it has a
+  /// test of its own.
   private static final String SHAPES = "shapes";
 
   @TestFactory

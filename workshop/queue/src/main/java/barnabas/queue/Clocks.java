@@ -30,7 +30,8 @@ record Clocks(double seconds, double cpuSeconds) {
     return String.format(Locale.ROOT, "%.1f %.1f", seconds, cpuSeconds);
   }
 
-  /// Without a channel, which would fail in a thread that a test has left interrupted.
+  /// Reads with a stream, because a file channel fails in a thread that a test has left
+  /// interrupted.
   private static String read() throws IOException {
     try (var in = new FileInputStream(STATISTICS.toFile())) {
       return new String(in.readAllBytes(), UTF_8);

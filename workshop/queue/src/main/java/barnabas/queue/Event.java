@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param test `CLASS` or `CLASS#METHOD`
 record Event(Kind kind, String test, String detail) {
-  /// Tells an event from the tests' own output, even after an unfinished line of that output.
+  /// The prefix that distinguishes an event from the tests' own output. It is also found in the
+  /// middle of a line, in case a test has printed text without a line break.
   private static final String MARK = "\u0001event\t";
 
   private static final int DETAIL_CHARACTERS_MAX = 400;
@@ -27,7 +28,7 @@ record Event(Kind kind, String test, String detail) {
     return MARK + kind + "\t" + test.replaceAll("\\s", " ") + "\t" + shown;
   }
 
-  /// Null if the line is a test's own output.
+  /// Parses a line of a worker's output; null if the line is a test's own output.
   static @Nullable Event parse(String line) {
     int mark = line.indexOf(MARK);
     if (mark < 0) {

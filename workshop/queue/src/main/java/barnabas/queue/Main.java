@@ -7,8 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 
-/// `Main LOGS TAGS [JVM OPTION...]`, in the repository's root: runs the compiled tests whose source
-/// files the standard input lists, as far as they match a JUnit tag expression.
+/// Runs compiled tests. Usage, in the repository's root: `Main LOGS TAGS [JVM OPTION...]`. The
+/// standard input lists the source files of the tests. Only the tests that match the JUnit tag
+/// expression `TAGS` are run, and the results go to the folder `LOGS`.
 public final class Main {
   private Main() {}
 

@@ -49,7 +49,8 @@ final class Results {
     append(outputName(module), line);
   }
 
-  /// Prints the totals. A run without any test has not passed: its selection was mistyped.
+  /// Prints the totals, and returns whether the run has passed. A run without any test fails, since
+  /// its selection was probably mistyped.
   synchronized boolean finish() {
     console.printf("%d tests have run; failures: %d%n", tests, failures);
     return failures == 0 && tests > 0;

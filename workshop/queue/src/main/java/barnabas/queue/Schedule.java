@@ -8,14 +8,17 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The waiting jobs, and the order in which lanes get them. Thread-safe.
+/// The waiting jobs, and the order in which they are handed to lanes. A *lane* is a thread that
+/// runs one job at a time in a worker JVM. Thread-safe.
 ///
 /// The longest work goes first, so that no lane runs a long class at the end while the others are
 /// idle. But a JVM serves only one module, and needs seconds to load and compile that module's
-/// classes. So a lane stays with its module until the module has no more jobs, and then takes the
-/// module with the most remaining work for each of its lanes.
+/// classes. So a lane stays with its module until the module has no more jobs. The lane then moves
+/// to the module with the most remaining work per lane, counting itself. For example, a module with
+/// 60 s of work and no lane goes before a module with 100 s and one lane, where each of two lanes
+/// would get 50 s.
 final class Schedule {
-  /// A further JVM for a module pays off only if it gets this much work.
+  /// Starting another JVM for a module pays off only if that JVM gets at least this much work.
   private static final double SHARED_SECONDS_MIN = 8;
 
   private final List<Job> waiting;

@@ -19,7 +19,8 @@ import org.w3c.dom.Document;
 import org.w3c.dom.Node;
 import org.xml.sax.SAXException;
 
-/// How the tests of a Maven module are started, as its POM and the root POM configure Surefire.
+/// The settings with which a Maven module's tests are started. They come from the Surefire
+/// configuration in the module's POM and the root POM.
 ///
 /// @param name the module's folder, relative to the repository
 /// @param command the JVM and its options, without the class path
@@ -52,7 +53,8 @@ record TestModule(
     List<String> command = new ArrayList<>();
     command.add(expand(surefire.getOrDefault("jvm", "${java.home}/bin/java"), properties));
     command.add("-enableassertions");
-    // Split first, since the repository's path may have spaces.
+    // The options are split before their placeholders are expanded, since the repository's path may
+    // contain spaces.
     String options =
         surefire
             .getOrDefault("argLine", "")
@@ -99,7 +101,7 @@ record TestModule(
             });
   }
 
-  /// The texts of the elements at a path, by their names. A later POM overrides an earlier one.
+  /// The text of each element at an XPath, by element name. A later POM overrides an earlier POM.
   private static Map<String, String> values(List<Document> poms, String path) {
     Map<String, String> values = new TreeMap<>();
     try {

@@ -17,9 +17,10 @@ import java.util.concurrent.Future;
 ///
 /// @param root the repository
 /// @param tags a JUnit tag expression
-/// @param options for the tests' JVMs
+/// @param options further options for the tests' JVMs
 record TestRun(Path root, String tags, List<String> options, Results results) {
-  /// The seconds of the long classes, which only decide the order. `./check times` writes the file.
+  /// The file with the durations of the long test classes, in seconds. The durations are used only
+  /// to schedule the jobs. `./check times` writes the file.
   private static final String DURATIONS = "workshop/queue/seconds.txt";
 
   private static final double DEFAULT_SECONDS = 1;
@@ -33,7 +34,8 @@ record TestRun(Path root, String tags, List<String> options, Results results) {
     List<Job> jobs = jobs(files);
     List<Callable<Boolean>> lanes = new ArrayList<>();
     addLanes(lanes, jobs.stream().filter(job -> job.module().computesOnly()).toList(), cores);
-    // These tests wait about a third of their time, for timers and for other processes.
+    // These tests wait for timers and other processes about a third of their time, so they get one
+    // more lane than there are cores.
     addLanes(lanes, jobs.stream().filter(job -> !job.module().computesOnly()).toList(), cores + 1);
     try (var threads = Executors.newCachedThreadPool()) {
       for (Future<Boolean> lane : threads.invokeAll(lanes)) {

@@ -31,7 +31,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
 /// The JVM that runs the tests of one module. Each line of its standard input has the selectors of
 /// a [Job]. It answers with [Event]s on its standard output, among whatever the tests print.
 public final class Worker implements TestExecutionListener {
-  /// The module's output names the methods that take this long.
+  /// A test method that takes at least this long is listed with its duration in the module's
+  /// output.
   private static final double NOTED_SECONDS_MIN = 2;
 
   private final PrintStream out = System.out;
@@ -49,7 +50,8 @@ public final class Worker implements TestExecutionListener {
     Launcher launcher = LauncherFactory.create();
     for (String line = jobs.readLine(); line != null; line = jobs.readLine()) {
       List<String> selectors = List.of(line.split(" "));
-      // JUnit would only warn about a test method that it can't run, such as a private one.
+      // By default, JUnit only warns about a test method that it can't run, such as a private
+      // method. This setting turns the warning into a failure.
       var request =
           LauncherDiscoveryRequestBuilder.request()
               .configurationParameter(
@@ -59,11 +61,11 @@ public final class Worker implements TestExecutionListener {
       launcher.execute(request.filters(TagFilter.includeTags(args[0]), methods).build(), worker);
       worker.send(new Event(Event.Kind.JOB_ENDED, "", ""));
     }
-    // Tests may have left threads.
+    // Exits explicitly, because threads that tests have left running would keep the JVM alive.
     System.exit(0);
   }
 
-  /// The class of a selector, or the top-level class of a nested one.
+  /// The name of the top-level class in a selector, without a nested class or a method.
   static String classOf(String selector) {
     return selector.replaceFirst("[#$].*", "");
   }
@@ -110,8 +112,8 @@ public final class Worker implements TestExecutionListener {
     }
   }
 
-  /// JUnit ignores an exception of a listener, so the failure is sent even if its cause throws when
-  /// it is printed.
+  /// Reports a failed test, even if printing its cause throws. JUnit ignores an exception from a
+  /// listener, so the failure would otherwise be lost.
   private void reportFailure(TestIdentifier test, @Nullable Throwable cause) {
     String detail = test.getDisplayName();
     try {

@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 
 /// A running [Worker]. Owned by one lane.
 final class WorkerProcess implements AutoCloseable {
-  /// Tests that only compute get the CPU time that the others leave while they wait. Those others
-  /// have timeouts, which a starved process would miss.
+  /// The command prefix for tests that only compute. At low priority, they use the CPU while the
+  /// other tests wait. Those other tests have timeouts, and could fail if they were starved of CPU
+  /// time.
   private static final List<String> LOW_PRIORITY = List.of("nice", "-n", "15");
 
   private static final int EXIT_SECONDS_MAX = 30;
@@ -24,7 +25,7 @@ final class WorkerProcess implements AutoCloseable {
   private final BufferedReader output;
 
   /// @param tags a JUnit tag expression
-  /// @param options for the JVM
+  /// @param options further options for the JVM
   WorkerProcess(TestModule module, String tags, List<String> options) throws IOException {
     List<String> classPath = new ArrayList<>(module.classPath());
     classPath.add(System.getProperty("java.class.path"));
@@ -47,7 +48,7 @@ final class WorkerProcess implements AutoCloseable {
     return module;
   }
 
-  /// Runs a job to its end. Returns false if the JVM has ended before, which fails the job.
+  /// Runs a job to its end. If the JVM exits before the job ends, fails the job and returns false.
   boolean run(Job job, Results results) throws IOException {
     jobs.println(String.join(" ", job.selectors()));
     for (String line = output.readLine(); line != null; line = output.readLine()) {
@@ -65,7 +66,8 @@ final class WorkerProcess implements AutoCloseable {
     return false;
   }
 
-  /// The worker exits at the end of its input. One whose shutdown hooks hang is killed.
+  /// Closes the worker's input, which makes the worker exit. A worker that does not exit in time,
+  /// for example because a shutdown hook hangs, is killed.
   @Override
   public void close() throws IOException {
     jobs.close();

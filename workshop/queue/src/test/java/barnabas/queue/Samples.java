@@ -10,7 +10,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests with each outcome, for [TestRunTest]. No other run selects a class with this name.
+/// Sample tests that pass, fail, are skipped or end the JVM. Only [TestRunTest] runs them: ordinary
+/// runs don't select this class, because its name does not end in `Test`.
 class Samples {
   @ParameterizedTest
   @ValueSource(strings = {"a line\n", "an unfinished line"})

@@ -6,8 +6,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Checks that a broker's code takes the heap's size from the heap budget (ADR 34). A limit that a
-/// class derives from the JVM's own figure is missing from the budget, so nobody adds it to the
-/// other limits.
+/// class derives directly from the JVM's maximum heap is missing from the budget, so all limits
+/// together could exceed the heap unnoticed.
 class HeapSizeTest {
   private static final List<Reader> ALLOWED =
       List.of(
@@ -41,7 +41,8 @@ class HeapSizeTest {
     assertThat(ALLOWED).filteredOn(each -> readers.stream().noneMatch(each::covers)).isEmpty();
   }
 
-  /// The files below a folder whose names have this ending.
+  /// An exception to the rule: the files below `folder` whose names end with `ending` may read the
+  /// heap's size.
   private record Reader(String folder, String ending, String reason) {
     boolean covers(String file) {
       return file.startsWith(folder) && file.endsWith(ending);

@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Checks that packages depend one way, and say where to start reading.
+/// Checks that the dependencies between packages go in one direction, and that each package's
+/// overview says where to start reading.
 @Tag("slow")
 class PackageOrderTest {
   private static final Pattern IMPORT =

@@ -9,9 +9,9 @@ import java.util.TreeMap;
 
 /// Compares the sizes of files, methods and packages with their limits and a list of exceptions.
 ///
-/// A limit is advice. Whoever crosses one either splits the code along an idea, or lists it with
-/// the reason why it is better in one piece. An entry that is no longer needed is a fault too, so
-/// the list always says what is large today.
+/// A limit is advice. Code that exceeds a limit is either split into its separate ideas, or listed
+/// as an exception with the reason why it is better in one piece. An exception that is no longer
+/// needed is a fault too, so the list always says what is large today.
 final class SizeRule {
 
   enum Kind {
@@ -28,7 +28,8 @@ final class SizeRule {
     }
   }
 
-  /// The size of one file, method or package. Overloaded methods share a name, and so an entry.
+  /// The size of one file, method or package. Overloaded methods have the same name, so they share
+  /// one entry in the list of exceptions.
   record Size(Kind kind, String name, long count) {
 
     /// The key in `size-exceptions.txt`: the kind and the name.

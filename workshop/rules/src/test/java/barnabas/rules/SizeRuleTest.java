@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Checks the rule on sizes, and how sizes are measured, on small samples.
+/// Checks [SizeRule] and [Sizes] on small samples.
 class SizeRuleTest {
   private static final List<Size> AT_LIMITS =
       List.of(

@@ -26,7 +26,7 @@ final class Sources {
     return below(ROOT).filter(file -> file.toString().endsWith(".java")).sorted().toList();
   }
 
-  /// Groups those of `files` that are not tests by the name of their package.
+  /// Groups the product's source files by the name of their package. Test files are left out.
   static Map<String, List<Path>> byPackage(List<Path> files) {
     return files.stream()
         .filter(file -> file.toString().contains(SOURCE_ROOT + "barnabas/"))

@@ -40,7 +40,8 @@ final class SimTest {
   private static final int MIXED = 12;
   private static final int TIERED = 3;
 
-  /// The long tests run enough seeds to meet every fault.
+  /// Runs only a few seeds. The tests with the tag `long` run enough seeds for every kind of fault
+  /// to occur.
   @Test
   @Tag("slow")
   void singleNodesAndClustersKeepEveryGuaranteeWithTheFirstFewSeeds() {

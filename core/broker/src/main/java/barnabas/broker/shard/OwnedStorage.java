@@ -26,8 +26,9 @@ public final class OwnedStorage implements RemoteStorage {
   private final long silenceNanos;
   private @Nullable IOException renewalFailure;
 
-  /// A lower bound of the time at which the store received the last confirmed token. The time of
-  /// the confirmation is no such bound, since the process may have been paused before it.
+  /// The earliest time at which the store can have received the last confirmed token. The time at
+  /// which this broker saw the confirmation could be much later, since the process may have been
+  /// paused in between.
   private long confirmedNanos;
 
   /// The same bound for the next token.
@@ -98,12 +99,13 @@ public final class OwnedStorage implements RemoteStorage {
       confirmedNanos = isBounded() ? nextNanos : shard.loop().nanos();
       nextNanos = shard.loop().nanos();
     } else if (before.attempts().isEmpty() && !claim().attempts().isEmpty()) {
-      // A broker stores a token only after this announcement, so now is a lower bound for that.
+      // A new token was announced. A broker stores a token only after announcing it, so the present
+      // time serves as the lower bound for when the store receives that token.
       nextNanos = shard.loop().nanos();
     }
   }
 
-  /// Whether `nextNanos` is set: false until this broker has seen an announcement or a token.
+  /// Whether `nextNanos` is set. It is unset until this broker sees a token announced or confirmed.
   private boolean isBounded() {
     return nextNanos != 0;
   }

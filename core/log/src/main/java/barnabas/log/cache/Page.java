@@ -3,8 +3,9 @@ package barnabas.log.cache;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// A sector-aligned piece of direct memory from a [PagePool]. Its counts are owned by the pool's
-/// loop. Other threads may access ranges that were handed to them, by absolute index only.
+/// A sector-aligned piece of direct memory from a [PagePool]. The page's reference counts are owned
+/// by the pool's loop. Another thread may access a range that was handed to it, but only by
+/// absolute index.
 public final class Page {
   private final ByteBuffer bytes;
 

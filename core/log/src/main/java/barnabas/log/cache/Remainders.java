@@ -2,8 +2,8 @@ package barnabas.log.cache;
 
 import java.util.ArrayDeque;
 
-/// Tracks a tail's flushes that have left their last, partial sector to the journal. Owned by the
-/// tail.
+/// Tracks the flushes of a [SegmentTail] that write only whole sectors to the file, and send the
+/// remaining bytes to the journal. Owned by the tail.
 final class Remainders {
   private final ArrayDeque<Remainder> pending = new ArrayDeque<>(0);
   private long durableOffset;

@@ -93,8 +93,8 @@ public final class SegmentTail {
     /// A client waits for it.
     URGENT,
 
-    /// It overtakes a long queue of background flushes, because a checkpoint, a reclaim or a roll
-    /// waits.
+    /// The flush overtakes a long queue of background flushes, because a checkpoint, a reclaim of
+    /// the journal or a segment roll waits for it.
     NEXT,
     /// It takes its turn with the other background flushes.
     BACKGROUND
@@ -140,7 +140,8 @@ public final class SegmentTail {
   }
 
   /// Requests that all bytes so far become durable: whole sectors in the file, and the remainder in
-  /// the journal. Tails take turns at this, and gather appends meanwhile.
+  /// the journal. Tails commit in turn, and the appends that arrive while this tail waits become
+  /// part of its commit.
   public void commit() {
     commitWanted = end;
     schedule();
@@ -249,9 +250,10 @@ public final class SegmentTail {
     return !flushing && !closed;
   }
 
-  /// Begins a flush. A full tail that nobody waits for keeps its last, partial sector, so that the
-  /// next write is aligned too. Such a write is synced if it goes to the page cache, where dirty
-  /// pages would add up to a sync that delays the journal.
+  /// Begins a flush. If the flush is due only because the tail is full, the last, partial sector is
+  /// left unwritten, so that the next write is aligned too. If such a flush goes through the page
+  /// cache, it is also synced. Otherwise dirty pages would pile up, and one large sync would later
+  /// delay the journal.
   Flush beginFlush() {
     Invariant.check(isDue(), "a flush must be due", this);
     flushing = true;

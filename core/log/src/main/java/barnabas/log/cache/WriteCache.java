@@ -158,8 +158,9 @@ public final class WriteCache {
     return rate.isSlow();
   }
 
-  /// An extent for a tail that is expected to grow by so many bytes. A whole page is placed so that
-  /// its sectors are those of the file, which a direct write requires.
+  /// Allocates cache memory for a tail that is expected to grow by `expectedBytes`. If the tail
+  /// gets a whole page, its bytes have the same sector alignment in the page as in the file, which
+  /// a direct write requires.
   Extent allocate(SegmentTail tail, int position, int expectedBytes) {
     int pageBytes = settings.pageBytes();
     if (expectedBytes >= pageBytes / 4) {
@@ -233,8 +234,8 @@ public final class WriteCache {
     trimSoon();
   }
 
-  /// The disk space that the dirty bytes and a further append may need, with one more sector for
-  /// each file, since its bytes may reach into a new one.
+  /// The disk space that the dirty bytes and one more append may need. Each file counts one extra
+  /// sector, since its bytes may extend into a sector that is not allocated yet.
   private long neededBytes(int appendBytes) {
     return dirtyBytes + appendBytes + (dirty.size() + 1L) * Folder.SECTOR_BYTES;
   }

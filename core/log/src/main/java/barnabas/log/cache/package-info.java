@@ -14,9 +14,10 @@
 /// ```
 ///
 /// Bytes after *flushed* are *dirty*. A tail is flushed when it has 1 MiB of dirty bytes (by
-/// default), when a caller asks for a flush or sync, or when dirty bytes take half of the cache and
-/// this tail has been dirty longest. So 1,000 appends of 1 KiB to a busy partition become about one
-/// write. Flushed bytes stay for readers until their memory is needed, or for a few seconds.
+/// default), or when a caller asks for a flush or sync. If dirty bytes take half of the cache, the
+/// tail that has been dirty longest is flushed too. So 1,000 appends of 1 KiB to a busy partition
+/// become about one write. Flushed bytes stay for readers until their memory is needed, or for a
+/// few seconds.
 ///
 /// - A byte leaves the cache only after it was written to its file, so every appended byte is
 ///   readable from one of the two.

@@ -34,10 +34,11 @@ final class SummaryStore {
   private static final int OPERATIONS_AT_ONCE = 2_048;
   private static final long RETRY_MS = 500;
 
-  /// The cells of so many adjacent slots are reserved together.
+  /// The number of adjacent slots whose cells are reserved together.
   private static final int RESERVED_TOGETHER = 16;
 
-  /// The same once one in [#RESERVED_TOGETHER] of so many logs has asked for its cell.
+  /// The number of slots in a wider range. All cells of that range are reserved together once 32 of
+  /// its logs (one in [#RESERVED_TOGETHER]) have asked for their cells.
   private static final int RESERVED_TOGETHER_MAX = 512;
 
   private final Loop loop;
@@ -49,7 +50,8 @@ final class SummaryStore {
   /// Null where a slot is free.
   private final List<@Nullable Place> byNumber;
 
-  /// The callers that wait until a slot has its cell, and until a slot is free.
+  /// The callers that wait until a slot's cell is reserved (`reserving`), or until a slot is free
+  /// (`releasing`).
   private final Map<Place, List<Outcome<LogId>>> reserving = new HashMap<>();
 
   private final Map<Place, List<Outcome<LogId>>> releasing = new HashMap<>();
@@ -106,10 +108,12 @@ final class SummaryStore {
     add(new Write(place, new Slot(log, summary, false), batches, outcome));
   }
 
-  /// Durably stores an empty small log with its cell, so that its appends have their disk space.
+  /// Durably stores an empty small log and allocates its cell, so that later appends need no new
+  /// disk space.
   ///
-  /// Empty neighbours get their cells too. A topic's partitions have adjacent slots and different
-  /// leaders, and scattered cells take much longer to allocate and sync.
+  /// The empty logs in adjacent slots get their cells too. A topic's partitions have adjacent slots
+  /// but different leaders, so their cells would otherwise be allocated in a scattered order.
+  /// Scattered cells take much longer to allocate and sync.
   void reserve(LogId log, LogSummary empty, Outcome<LogId> outcome) {
     Place place = placeOf(log);
     place.cellRequested = true;
@@ -367,10 +371,11 @@ final class SummaryStore {
 
     private boolean unloadedOnDisk;
 
-    /// Whether its cell in the file of small logs may have content.
+    /// Whether this slot's cell in the file `small-logs` may have content.
     private boolean hasCell;
 
-    /// Whether the log itself has asked for its cell, and not only a neighbour.
+    /// Whether this log has asked for its cell. False if the cell was only reserved along with a
+    /// neighbour's.
     private boolean cellRequested;
 
     Place(LogId log, int number) {

@@ -131,13 +131,13 @@ public final class ChecksummedFile {
     return content < 0 || content > space ? -1 : HEADER_BYTES + content + TRAILER_BYTES;
   }
 
-  /// Reads the tags at the end of a content or of an entry in it: fields that a later release has
-  /// added. The first version has none.
+  /// Reads the tagged fields at the end of a file's content, or of one entry in the content. A
+  /// later release can add fields there. Files of the first version have no tagged fields.
   public static List<UnknownTag> tags(int version, Reader in) {
     return version == FIRST_VERSION ? List.of() : in.unknownTags();
   }
 
-  /// Writes such tags.
+  /// Writes the tagged fields, unless the file has the first version.
   public static void tags(int version, Writer out, List<UnknownTag> tags) {
     if (version != FIRST_VERSION) {
       out.unknownTags(tags);

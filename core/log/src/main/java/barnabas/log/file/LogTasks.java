@@ -28,8 +28,9 @@ public final class LogTasks {
     return reached;
   }
 
-  /// The base offset of the segment that the durable checkpoint has reached; -1 if it has no entry
-  /// for the log that this metadata admits.
+  /// The base offset of the segment that has the log's recovery point in the durable checkpoint.
+  /// Returns -1 if the checkpoint has no entry for the log, or if the entry is outdated
+  /// ([LogMetadata#admits]).
   public static long checkpointedSegment(Folder folder, LogId log, LogMetadata facts)
       throws IOException {
     Map<LogId, Checkpoint.Entry> stored = Checkpoint.read(folder);

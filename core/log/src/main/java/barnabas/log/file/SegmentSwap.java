@@ -67,7 +67,7 @@ public record SegmentSwap(LogId log, long base, long end) {
     return folder.list(log.folderName());
   }
 
-  /// Whether a log's folder has files of a compaction or a repair that has not ended.
+  /// Whether the names in a log's folder include files of an unfinished compaction or repair.
   public static boolean isInterrupted(List<String> names) {
     for (String name : names) {
       if (isUnfinished(name) || RepairSwap.isUnfinished(name)) {

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A log directory's files `summaries` and `small-logs` (see docs/format/log.md). Both are tables
-/// that are updated in place: a log has a slot in the first and, while it is small, the cell of the
-/// same number in the second. For use inside a disk task.
+/// that are updated in place. A log has a *slot* in `summaries`, with its summary. A small log also
+/// has the *cell* of the same number in `small-logs`, with its batches. For use inside a disk task.
 public final class SummaryFile {
   public static final String NAME = "summaries";
   public static final String SMALL_LOGS = "small-logs";
@@ -30,7 +30,8 @@ public final class SummaryFile {
   /// The [EndMark] with the number of writes to [#NAME], which has that number after its last slot.
   private static final String END = NAME + ".end";
 
-  /// Divides the 512 bytes that a disk writes atomically, so that a power cut tears no slot.
+  /// A divisor of the 512 bytes that a disk writes atomically, so a power cut never leaves a slot
+  /// half written.
   private static final int SLOT_BYTES = 256;
 
   /// A cell holds a copy of its slot, and this many bytes of batches.
@@ -78,7 +79,7 @@ public final class SummaryFile {
   public record Change(
       int number, @Nullable Slot slot, @Nullable ByteBuffer batches, boolean erases) {}
 
-  /// The first bytes of the batches in a slot's cell.
+  /// The first `bytes` bytes of the batches in the cell with this number.
   public record Range(int number, int bytes) {}
 
   /// Reads all slots. Those that only the file of small logs reaches count as damaged.
@@ -152,8 +153,9 @@ public final class SummaryFile {
     }
   }
 
-  /// The valid copies of slots in their cells, by number. They may be outdated. Of a log that was
-  /// created more than once, only the newest is returned.
+  /// Reads the copy of its slot that each of these cells holds, and returns the valid copies by
+  /// slot number. A copy may be outdated. If a log was created more than once and so has several
+  /// copies, only the newest is returned.
   public static Map<Integer, Slot> readCopies(Folder folder, List<Integer> numbers)
       throws IOException {
     List<ByteBuffer> cells =

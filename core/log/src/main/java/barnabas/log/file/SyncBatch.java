@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A set of files that are synced together, which is much faster than syncing them one by one.
-/// Recovery has one such set on each of its threads, so a set keeps few files open. For use inside
-/// a disk task.
+/// A set of files that are synced together, which is much faster than syncing them one by one. A
+/// set may keep only a few files open, because recovery has one set on each of its threads. For use
+/// inside a disk task.
 public final class SyncBatch implements AutoCloseable {
   private static final int FILES_MAX = 16;
 
@@ -41,7 +41,8 @@ public final class SyncBatch implements AutoCloseable {
     close();
   }
 
-  /// The paths of the files that still need a sync, for a caller that syncs them with others.
+  /// The paths of the files that still need a sync, for a caller that syncs them together with
+  /// other files.
   public List<String> unsynced() {
     return files.stream().map(DiskFile::path).toList();
   }

@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The write-ahead journal of a log directory: makes small batches of many partitions durable with
-/// a single write. Owned by the directory's journal loop, which may block; other loops use a
-/// [JournalWriter].
+/// a single write. Owned by the directory's journal loop, which is allowed to block; other loops
+/// use a [JournalWriter].
 ///
 /// The journal is a ring file. The next *group* of batches accumulates during a write, so no timer
-/// is needed. Each batch reaches its segment file later, from the write cache. A *reclaim* has the
-/// writers flush and sync those files and then advances the journal's start; if the ring is full,
-/// appends wait for that. A failed write or sync is never retried: the journal fails permanently
-/// and takes its directory offline.
+/// is needed. Each batch reaches its segment file later, from the write cache. A *reclaim* frees
+/// space: the writers flush and sync the segment files, and the journal's start then advances. If
+/// the ring is full, appends wait for a reclaim. A failed write or sync is never retried: the
+/// journal fails permanently and takes its directory offline.
 public final class Journal {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 
@@ -122,16 +122,19 @@ public final class Journal {
         });
   }
 
-  /// Raises the directory's version to that of summaries when the journal's start next moves, and
-  /// then runs `done`; never if the journal fails first.
+  /// Raises the version in the journal's header, so that the directory may hold unloaded and small
+  /// logs. A reclaim writes the new header, so this call starts a reclaim if one is needed.
+  ///
+  /// @param done runs once the stored header has that version. It does not run if the journal fails
+  ///   first
   public void allowSummaries(Runnable done) {
     loop.requireCurrent();
     upgrade.requestSummaries(done);
     continueUpgrade();
   }
 
-  /// Allows overlapping writes and compressed frames, on a network volume. Release 0.3 cannot open
-  /// the directory afterwards. Callable on any loop.
+  /// Allows overlapping writes and compressed frames if the disk is a network volume. Release 0.3
+  /// cannot open the directory afterwards. Callable on any loop.
   public void allowNetworkVolumeGroups() {
     if (disk.allowsOverlap()) {
       loop.post(

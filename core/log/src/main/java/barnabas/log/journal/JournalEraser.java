@@ -97,7 +97,8 @@ final class JournalEraser {
     /// Whether the journal has failed, or is stopping.
     boolean hasEnded();
 
-    /// Whether the groups before a position may be erased now. If not, begins a reclaim.
+    /// Whether the groups before a position may be erased now. Begins a reclaim if a replay would
+    /// still need some of those groups.
     boolean reclaimBefore(long position);
 
     /// Appends that waited for the erased piece can continue.

@@ -31,7 +31,7 @@ public final class JournalFormat {
   static final int GROUP_HEAD_BYTES = 64;
   static final int FRAME_HEAD_BYTES = 64;
 
-  /// Two copies of the head, a sector each.
+  /// The size of the two copies of the journal's header, which take one sector each.
   public static final int HEADS_BYTES = 2 * Folder.SECTOR_BYTES;
 
   static final int FRAME_ALIGNMENT = 8;
@@ -50,8 +50,8 @@ public final class JournalFormat {
   /// The version of groups and their frames on a local disk.
   static final int GROUP_VERSION = 1;
 
-  /// The group version with overlapping groups and compressed frames. It is set only in a finalized
-  /// cluster, on a network volume.
+  /// The group version that allows overlapping writes of groups, and compressed frames. It is set
+  /// only on a network volume, and only after the cluster's upgrade is finalized.
   static final int NETWORK_VOLUME_GROUP_VERSION = 2;
 
   private static final int HEAD_MAGIC = 0x424A_4844;
@@ -70,7 +70,7 @@ public final class JournalFormat {
     return FRAME_HEAD_BYTES + ((length + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT);
   }
 
-  /// Writes a head as the one sector of `sector`.
+  /// Encodes the journal's header into `sector`, a buffer of one sector.
   static void putHead(ByteBuffer sector, JournalHeader head) {
     sector.clear();
     for (int i = 0; i < Folder.SECTOR_BYTES; i += Long.BYTES) {
@@ -264,11 +264,11 @@ public final class JournalFormat {
   /// The header of a group.
   ///
   /// @param group the group number
-  /// @param position the start position in the unbounded stream; the ring stores it modulo its
-  ///   capacity
+  /// @param position the start position in the unbounded stream; the position in the ring is this
+  ///   value modulo the ring's capacity
   /// @param length bytes of header and frames, excluding the padding to whole sectors
-  /// @param overlapped the number of earlier groups that were not known to be durable when its
-  ///   write began
+  /// @param overlapped the number of earlier groups that were not known to be durable when this
+  ///   group's write began
   record GroupHeader(
       long runId, long group, long position, int length, int frameCount, long overlapped) {
     GroupHeader(long runId, long group, long position, int length, int frameCount) {

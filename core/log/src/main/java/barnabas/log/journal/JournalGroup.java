@@ -11,9 +11,11 @@ import java.util.zip.CRC32C;
 /// Assembles the frames of several loops into the buffers of one direct write. Owned by the
 /// journal's loop, and by its disk task during the write.
 ///
-/// The whole sectors of a long run of frames are written from the pages of the loop that encoded
-/// them. A padding frame before the run makes those sectors coincide with the group's. Only the
-/// ends of such a run, and short runs, are copied.
+/// A *run* is a sequence of adjacent frames from one loop. A short run is copied into the group's
+/// own buffer. A long run is written straight from the memory in which its loop encoded it, which
+/// saves the copy. A direct write needs aligned sectors, so a padding frame before a long run gives
+/// the run the same sector alignment in the group as in that memory. Only the partial sectors at
+/// the two ends of a long run are copied.
 final class JournalGroup {
   /// A run is long from this fraction of the largest group on.
   private static final int LONG_RUNS_PER_GROUP = 32;

@@ -7,16 +7,16 @@ import java.util.List;
 /// The header of the ring file, which records where the live data starts. Each reclaim rewrites
 /// both copies in turn, so that one is always intact.
 ///
-/// @param version of the header's format
-/// @param groupVersion of the format of the groups and frames from the journal's start on
-/// @param generation counts the versions of the header
+/// @param version the version of the header's format
+/// @param groupVersion the format version of the groups and frames from the journal's start on
+/// @param generation rises each time the header is rewritten
 /// @param runId chosen randomly at each startup, so that groups of an earlier run are never
-///   mistaken for this one's
-/// @param capacityBytes of the ring, without the headers
+///   mistaken for groups of this run
+/// @param capacityBytes the size of the ring, without the headers
 /// @param basePosition the stream position that lies at the ring's beginning
 /// @param startGroup the number of the first group that is still needed
-/// @param startPosition its stream position
-/// @param groupBytesMax no group is larger
+/// @param startPosition the stream position of that group
+/// @param groupBytesMax the upper limit on the size of a group
 /// @param clean whether nothing follows the journal's start: the journal was stopped, not killed
 /// @param tags tagged fields written by a later release
 public record JournalHeader(

@@ -23,7 +23,10 @@ public record JournalHeaders(@Nullable JournalHeader first, @Nullable JournalHea
     return of(sectors, file.size());
   }
 
-  /// @param sectors the beginning of a file of that size
+  /// Decodes both copies of the header.
+  ///
+  /// @param sectors the first sectors of the journal's file
+  /// @param fileBytes the size of the whole file
   static JournalHeaders of(ByteBuffer sectors, long fileBytes) throws IOException {
     return new JournalHeaders(
         fitting(JournalFormat.head(sectors, 0), fileBytes),

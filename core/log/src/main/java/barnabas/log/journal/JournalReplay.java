@@ -87,8 +87,8 @@ public final class JournalReplay {
     return replay;
   }
 
-  /// Visits the batches of a ring without changing it, and returns the ended replay for its
-  /// findings. Null if the ring is missing or cut short.
+  /// Visits the batches in the journal without changing the file. Returns the finished replay, from
+  /// which the caller can learn of damage; null if the file is missing or truncated.
   public static @Nullable JournalReplay inspect(Folder folder, Visitor visitor) throws IOException {
     if (!folder.exists(JournalFormat.FILE)) {
       return null;
@@ -152,8 +152,10 @@ public final class JournalReplay {
     return head.clean();
   }
 
-  /// Whether a used journal was stopped, which follows a checkpoint. Unlike the clean-shutdown
-  /// marker, this outlasts an interrupted start. Groups can be reclaimed before any checkpoint.
+  /// Whether the header proves that the directory has had a checkpoint. That is so if the journal
+  /// was used and then stopped cleanly, because a clean stop writes a checkpoint first. Unlike the
+  /// clean-shutdown marker, this proof survives an interrupted start. A start position above 0
+  /// proves nothing by itself, since a reclaim can come before the first checkpoint.
   public boolean followsCheckpoint() {
     return head.clean() && head.startPosition() > 0;
   }

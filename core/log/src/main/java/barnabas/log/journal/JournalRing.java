@@ -134,9 +134,9 @@ public final class JournalRing {
     writeHead(file, sector, newHead);
   }
 
-  /// The same for a ring that is not in use.
+  /// Durably writes both copies of the header to the file of a journal that is not in use.
   ///
-  /// @param sector an aligned buffer of a sector
+  /// @param sector an aligned buffer with the size of one sector
   public static void writeHead(DiskFile file, ByteBuffer sector, JournalHeader head)
       throws IOException {
     JournalFormat.putHead(sector, head);
@@ -182,9 +182,10 @@ public final class JournalRing {
     return endPosition - startPosition <= head.bytesToRingEnd(startPosition);
   }
 
-  /// Writes zeros into a piece of the ring, or of the file that is to become part of it. Blocks.
+  /// Writes zeros into one piece of the ring, or of the space into which the ring is growing.
+  /// Blocks the calling thread.
   ///
-  /// @return bytes written, a multiple of a sector, at most up to `toBytes` of ring
+  /// @return the number of bytes written: whole sectors, and at most `toBytes - fromBytes`
   static long zeroFill(DiskFile file, long fromBytes, long toBytes) throws IOException {
     int count = (int) Math.min(ZEROS.capacity(), toBytes - fromBytes);
     file.write(JournalFormat.HEADS_BYTES + fromBytes, ZEROS.slice(0, count));

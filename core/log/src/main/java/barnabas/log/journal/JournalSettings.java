@@ -2,14 +2,15 @@ package barnabas.log.journal;
 
 import barnabas.world.Folder;
 
-/// The sizes of a journal, in bytes. Those of rings and of the largest group are multiples of the
-/// sector size.
+/// The sizes of a journal, in bytes. The sizes of the ring and of the largest group are multiples
+/// of the sector size.
 ///
 /// @param ringBytesMin the capacity of a new ring
 /// @param ringBytesMax the ring doubles up to this size while it fills faster than files are synced
 /// @param groupBytesMax the largest group, including padding and headers
 /// @param entryBytesMax the largest batch; larger ones bypass the journal
-/// @param busyGroupBytes from this average size on, late groups mean that the device is saturated
+/// @param busyGroupBytes slow writes count as a saturated device only if the average group has at
+///   least this size
 /// @param eraseDelayMs the age from which the ring's batches are [erased][JournalEraser]
 public record JournalSettings(
     long ringBytesMin,

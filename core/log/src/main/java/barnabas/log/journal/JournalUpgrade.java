@@ -10,10 +10,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tracks the format versions that a journal is asked for, and what its header allows so far. Older
-/// releases must refuse a journal that they can't read. So the header gets the new version first,
-/// when the journal's start next moves, and only then is that version used. Owned by the journal's
-/// loop.
+/// Tracks the requests to raise a journal's format versions, and the versions that its header has
+/// so far. Older releases must refuse a journal that they can't read. So the header gets the new
+/// version first, at the next reclaim, and only then is anything written in that version. Owned by
+/// the journal's loop.
 final class JournalUpgrade {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 

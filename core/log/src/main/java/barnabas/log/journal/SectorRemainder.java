@@ -4,10 +4,11 @@ import barnabas.log.file.LogId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// A segment's bytes after the whole sectors of a flush. They go to the journal, since a partial
-/// sector in the file would split the next write in two. Owned by the log's loop.
+/// The last bytes of a segment's flush, which do not fill a whole sector. These bytes go to the
+/// journal, since a partial sector in the segment file would split the next write in two. Owned by
+/// the log's loop.
 ///
-/// @param endOffset the offset after the batch that they end
+/// @param endOffset the offset after the batch that ends with these bytes
 public record SectorRemainder(
     LogId log,
     long segmentBaseOffset,

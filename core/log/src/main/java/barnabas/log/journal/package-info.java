@@ -25,8 +25,8 @@
 ///   could end before an acknowledged batch.
 /// - No group is overwritten before its batches are synced in their logs, because until then the
 ///   ring may have the only durable copy.
-/// - A group names its run, number and position ([JournalFormat]), so bytes from an earlier lap of
-///   the ring are never replayed.
+/// - A group's header has the id of the broker's run, the group's number and its position
+///   ([JournalFormat]), so bytes from an earlier lap of the ring are never replayed.
 /// - A failed write is never retried, since the file's content is then unknown. The directory goes
 ///   offline.
 /// - [JournalEraser] overwrites old groups with zeros, so a deleted record does not stay in the

@@ -16,30 +16,31 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The files that store a log's producers. For use inside a disk task.
+/// The files that store a log's producer state. For use inside a disk task.
 ///
 /// Snapshots (`OFFSET.producers`, with their `.aborted` files) only save time: a replay of the
-/// batches gives the same state. But retention deletes batches, and a producer may still retry one
-/// of them. So `deleted-producers` has the state at the start offset, and is written before that
-/// offset moves. A replay of the whole log begins with it, and the retry is still a duplicate.
+/// batches gives the same state. But retention deletes batches, and a producer may still retry a
+/// deleted batch. So `deleted-producers` has the state at the start offset, and is written before
+/// that offset moves. A replay of the whole log begins with that state, so the retry is still
+/// recognized as a duplicate.
 ///
 /// Other packages store through this class, and read through [ProducerRecovery].
 public final class ProducerFiles {
-  /// The name of the file with the state at the start offset.
+  /// The name of the file with the producer state at the log's start offset.
   public static final String DELETED = "deleted-producers";
 
   private static final Logger LOG = LoggerFactory.getLogger(ProducerFiles.class);
 
   private ProducerFiles() {}
 
-  /// Whether a name in a log's folder is that of one of these files.
+  /// Whether a file in a log's folder stores producer state, judging by its name.
   public static boolean includes(String name) {
     return name.equals(DELETED)
         || LogFiles.producersOffset(name) >= 0
         || LogFiles.abortedOffset(name) >= 0;
   }
 
-  /// Names the damaged ones among a log's files.
+  /// Checks a log's files of producer state, and returns one message for each damaged file.
   public static List<String> faults(Folder folder, LogId log) throws IOException {
     List<String> faults = new ArrayList<>();
     if (exists(folder, log) && read(folder, log, 0) == null) {
@@ -65,7 +66,8 @@ public final class ProducerFiles {
     return faults;
   }
 
-  /// Durably stores the state at the start offset, before that offset moves.
+  /// Durably stores the producer state at a new start offset. Call it before the start offset
+  /// moves.
   ///
   /// @param content see [ProducerSnapshot#before]
   /// @return false if the disk was full
@@ -84,13 +86,14 @@ public final class ProducerFiles {
     }
   }
 
-  /// Whether a deleted batch may have had a producer.
+  /// Whether the log should have a `deleted-producers` file, because a deleted batch may have had a
+  /// producer id.
   static boolean areExpected(Folder folder, LogId log, LogMetadata facts) throws IOException {
     return facts.hasDeletedProducers() || exists(folder, log);
   }
 
-  /// Completes a recovered state that has missed only deleted batches, unless `deleted-producers`
-  /// lacks those too.
+  /// Fills the gap in a recovered producer state from `deleted-producers`, if the batches that the
+  /// state lacks are all before the start offset. Does nothing if that file lacks batches too.
   static void complete(Folder folder, LogId log, LogMetadata facts, ProducerStates states)
       throws IOException {
     if (states.missed() instanceof Damage missed && missed.toOffset() <= facts.startOffset()) {
@@ -105,7 +108,8 @@ public final class ProducerFiles {
   }
 
   /// Records that the producers before a start offset are unknown, unless `deleted-producers` is
-  /// current. For a folder that has lost files, or is an older copy.
+  /// current. Recovery calls this for a log's folder that has lost files, or was restored from an
+  /// older copy.
   ///
   /// @param bases the base offsets of the segments
   public static void markOutdated(
@@ -126,9 +130,10 @@ public final class ProducerFiles {
     return folder.exists(log.folderName() + "/" + DELETED);
   }
 
-  /// The state at the start offset; null if its file is missing, damaged or outdated.
+  /// The producer state at the start offset; null if its file is missing, damaged or outdated.
   ///
-  /// @param firstOffset the first offset of the remaining segments. An older state lacks batches
+  /// @param firstOffset the first offset of the remaining segments. A state from before this offset
+  ///   is outdated, since the batches in between can no longer be replayed
   static @Nullable ProducerStates read(Folder folder, LogId log, long firstOffset)
       throws IOException {
     return ProducerSnapshot.read(folder, log.folderName() + "/" + DELETED, at -> at >= firstOffset);

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Recovers a log's producer state at an offset: from the snapshot at that offset, or from an older
-/// snapshot and the batches after it, or else from `deleted-producers` and all batches. For use
-/// inside a disk task.
+/// Recovers a log's producer state at an offset. It uses the snapshot at that offset, or an older
+/// snapshot and the batches after that snapshot. Without a usable snapshot, it begins with
+/// `deleted-producers` and replays all batches. For use inside a disk task.
 public final class ProducerRecovery {
 
   private static final Logger LOG = LoggerFactory.getLogger(ProducerRecovery.class);
@@ -33,7 +33,7 @@ public final class ProducerRecovery {
   private final LogMetadata facts;
   private final EpochHistory epochs;
 
-  /// Whether a replay has needed `deleted-producers`, and could not read them.
+  /// Whether a replay has needed the file `deleted-producers`, and could not read that file.
   private boolean lacksDeleted;
 
   /// @param epochs which epochs wrote the log
@@ -86,8 +86,9 @@ public final class ProducerRecovery {
     return states;
   }
 
-  /// Reconciles the state at the log's end with `deleted-producers`. A repair or a truncation may
-  /// delete the snapshots, so an unusable file is replaced now.
+  /// Reconciles the producer state at the log's end with `deleted-producers`. If that file is
+  /// unusable, it is rewritten now, since a later repair or truncation may delete the snapshots
+  /// that still have its producers.
   ///
   /// @return the log's metadata, with the current [LogMetadata#hasDeletedProducers]
   public LogMetadata finish(ProducerStates states) throws IOException {

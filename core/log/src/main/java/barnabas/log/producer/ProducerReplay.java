@@ -70,8 +70,8 @@ public final class ProducerReplay {
     }
   }
 
-  /// Nothing repairs or fetches the missing batches before the start offset, so their producers
-  /// come from `deleted-producers`.
+  /// Restores the producers of missing batches before the start offset from `deleted-producers`.
+  /// Those batches are deleted, so no repair or fetch will bring them back.
   private void restoreDeleted(long gapEnd) throws IOException {
     ProducerStates deleted = ProducerFiles.read(folder, log, Math.min(gapEnd, startOffset));
     if (deleted != null) {

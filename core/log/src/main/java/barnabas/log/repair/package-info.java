@@ -16,9 +16,9 @@
 ///   unchanged.
 /// - Only records on which both replicas are known to agree are copied. Otherwise the log could get
 ///   another leader's record for the same offset.
-/// - Replicas compact independently, so their batches may be mixed only after the last tombstone or
-///   marker that either has removed. For earlier damage, the whole prefix comes from one donor.
-///   Otherwise the donor could supply a value whose tombstone this log has removed, and a deleted
-///   key would return.
+/// - Replicas compact independently. So the batches of two replicas may be mixed only at offsets
+///   after the last tombstone or marker that either replica has removed. If the damage is at an
+///   earlier offset, the whole log up to there is copied from one donor. Otherwise the donor could
+///   supply a value whose tombstone this log has removed, and a deleted key would return.
 @org.jspecify.annotations.NullMarked
 package barnabas.log.repair;

@@ -14,7 +14,8 @@ final class JournalEraserTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 10);
   private static final long DELAY_MS = 200;
 
-  /// Two delays, a reclaim, and the pieces of the largest ring.
+  /// The time within which a batch must be erased: twice the erase delay, plus the time for a
+  /// reclaim and for erasing the largest ring piece by piece.
   private static final long LIMIT_MS = 2 * DELAY_MS + 300;
 
   private static final JournalSettings SETTINGS = JournalRig.SMALL.withEraseDelayMs(DELAY_MS);

@@ -29,8 +29,8 @@ final class JournalGroupTest {
     }
   }
 
-  /// The second loop's run follows the first one's at every distance from a sector boundary that is
-  /// too short for a padding frame, and at the next few.
+  /// Varies the gap between the frames of two loops in steps of 8 bytes. This covers every gap that
+  /// is too short for a padding frame, and a few longer gaps.
   @Test
   void paddingFillsEveryGapBetweenTwoRuns() {
     JournalRig rig = new JournalRig(1, SimTuning.CALM, LARGE_GROUPS, 2);

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /// One combination of the inputs of [RecoveryDecision].
 ///
-/// All are states of one log. In generation 1 it had offsets up to 900. A truncation at 200 began
-/// generation 2. Since then, the start offset has moved to 110, compaction has moved the cut to
-/// 300, and the log has grown to 700, with a segment for each 100 offsets. In the other history,
-/// generation 2 began when the log was emptied at 400.
+/// All cases describe the same log. In generation 1 the log had offsets up to 900. A truncation at
+/// 200 began generation 2. Since then, the start offset has moved to 110, compaction has moved the
+/// cut to 300, and the log has grown to 700, with a segment for each 100 offsets. The cases with
+/// [Facts#EMPTIED] have another history: generation 2 began when the log was emptied and restarted
+/// at offset 400.
 record RecoveryCase(
     Facts facts, Entry checkpoint, Entry slot, boolean cleanStop, long journalEnd, Listing files) {
   static final long JOURNAL_END = 650;
@@ -22,7 +23,7 @@ record RecoveryCase(
   enum Facts {
     VALID(2, 110, RecoveryPoint.start(300)),
     ONE_COPY_DAMAGED(2, 110, RecoveryPoint.start(300)),
-    /// A copy from before the start offset and the cut have moved.
+    /// An older copy of `facts`, from before the start offset and the cut moved.
     EARLIER_START(2, 0, RecoveryPoint.start(200)),
     EARLIER_GENERATION(1, 0, RecoveryPoint.start(0)),
     EMPTIED(2, 400, RecoveryPoint.start(400)),
@@ -43,7 +44,7 @@ record RecoveryCase(
 
   enum Entry {
     VALID(2, 110, 550, 560, true),
-    /// A later one, which also knows that all producers have expired.
+    /// An entry that was written after [#VALID], when all producers had expired.
     LATER(2, 110, 620, 620, false),
     BEFORE_CUT(2, 0, 250, 260, true),
     EARLIER_GENERATION(1, 0, 850, 900, true),
@@ -73,9 +74,11 @@ record RecoveryCase(
     LAST_LOST(100, 400),
     ONLY_LAST(600, 600),
     NO_SEGMENT(0, -100),
-    /// In the emptied log: new records.
+    /// Segments from offset 400 on. If the log was emptied at 400, these segments have the records
+    /// that were appended afterwards.
     FROM_400(400, 600),
-    /// In the emptied log: old records, or new ones whose first segment is lost.
+    /// Segments from offset 500 on. If the log was emptied at 400, they are either left over from
+    /// before, or they are new and the segment at 400 is lost.
     FROM_500(500, 600),
     FROM_500_WITH_MARKER(500, 600, LogRestart.MARKER),
     WHOLE_WITH_MARKER(100, 600, LogRestart.MARKER);

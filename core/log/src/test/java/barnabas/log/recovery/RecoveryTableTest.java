@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Checks the table of decisions in the format page, or writes it with `-Drecovery.write=true`.
+/// Checks the table of recovery decisions in docs/format/log.md. With `-Drecovery.write=true`, it
+/// rewrites the table.
 class RecoveryTableTest {
   private static final Path PAGE = Path.of("../../docs/format/log.md");
   private static final String HEADER =

@@ -208,9 +208,9 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
     return refusal;
   }
 
-  /// The legacy AlterConfigs resets each key that it does not name. But the topics of the registry
-  /// and of the other services depend on their configs: a tool that only sets `segment.ms` would
-  /// end their compaction, and retention would then delete their state.
+  /// The legacy AlterConfigs resets each key that the request omits. But the topics of the schema
+  /// registry and of the other services must keep their configs. Otherwise a tool that only sets
+  /// `segment.ms` would switch off compaction, and retention would then delete the service's state.
   private static boolean survivesReplacement(ConfigResource resource, String key) {
     return TierConfigs.isClusterState(key)
         || (resource.kind() == ConfigResource.Kind.TOPIC

@@ -15,11 +15,12 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 
-/// Registers a broker as a writer of the cluster's remote store, before its first upload.
+/// Registers a broker as a writer of the cluster's remote store, before the broker's first upload.
 /// [SetOwnership] and [TakeOverStores] decide which cluster may write there.
 ///
-/// The first claim sets the store's id. Another id replaces it only while no partition has remote
-/// records, and no writer of the old store can commit any: each is fenced, or has restarted.
+/// The first claim sets the store's id. A claim with another id succeeds only if no partition has
+/// remote records, and no writer of the old store can still commit an upload. That is, each such
+/// writer is fenced or has restarted.
 public record ClaimStore(long brokerEpoch, String storeId) implements Command.WithVerdict {
 
   private static final String WRITERS_KEY = TierConfigs.STORE_ID + ".writers";

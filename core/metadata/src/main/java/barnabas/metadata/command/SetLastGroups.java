@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
 ///
 /// @param principal such as `User:alice`
 public record SetLastGroups(String principal, List<String> groups) implements Command.WithVerdict {
-  /// Enough for 5,000 users with ten groups each. Owners of delegation tokens may exceed it.
+  /// The limit on the stored groups of all users: enough for 5,000 users with ten groups each. The
+  /// groups of a user who owns a delegation token are stored even above this limit.
   private static final long CHARACTERS_MAX = 4 << 20;
 
   @Override
@@ -35,7 +36,8 @@ public record SetLastGroups(String principal, List<String> groups) implements Co
     LastGroups next = acls.lastGroups().with(principal, groups);
     Set<String> owners = next.characters() > charactersMax ? tokenOwners(image) : Set.of();
     List<Event> events = new ArrayList<>();
-    // When the table is full, the users to whom a denial applies replace the others.
+    // When the table is full, a user with a group that a DENY ACL names may evict other users.
+    // Users who have such a group too, or who own a delegation token, are never evicted.
     Iterator<String> replaceable =
         acls.deniesAnyOf(groups)
             ? next.byPrincipal().entrySet().stream()
@@ -57,7 +59,8 @@ public record SetLastGroups(String principal, List<String> groups) implements Co
     return new Decision<>(events, Verdict.NONE);
   }
 
-  /// Whether the cluster stores groups, and has others for this user.
+  /// Whether this command would change anything: the user's stored groups differ from `groups`, and
+  /// the cluster's feature level allows storing groups.
   public boolean changes(ClusterImage image) {
     return !image.acls().lastGroups().of(principal).equals(groups)
         && !Features.check(image, Features.LAST_GROUPS_LEVEL, "Storing groups").refused();

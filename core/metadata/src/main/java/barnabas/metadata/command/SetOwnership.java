@@ -27,7 +27,8 @@ public record SetOwnership(Ownership.Store store, Ownership next) implements Com
     return true;
   }
 
-  /// A full disk is freed only after an upload, which needs the ownership.
+  /// Urgent, because a full disk may be freed only by an upload, and an upload needs the ownership
+  /// of the store.
   @Override
   public boolean urgent() {
     return true;

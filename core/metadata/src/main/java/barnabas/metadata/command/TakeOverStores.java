@@ -21,18 +21,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Makes the cluster the owner of the stores that it was refused, and lets partitions continue as
-/// the operator has confirmed (ADR 43). To such a partition it is a recovery of the quorum: its
-/// leader epoch skips ahead, and its leader stores a manifest before it serves again.
+/// Makes this cluster the owner of each store for which its claim was refused (ADR 43). Each listed
+/// partition continues from the manifest that the operator has confirmed. As after a recovery of
+/// the quorum, the partition's leader epoch skips ahead, and its leader stores a new manifest
+/// before it serves again.
 ///
-/// @param generation that of the remote store's claim when the operator's command began
-/// @param leaderEpoch the highest that the store's manifests have
-/// @param nextProducerId above all producer ids in those manifests
+/// @param generation the generation of the claim to the remote store when the operator's command
+///   began
+/// @param leaderEpoch the highest leader epoch in the store's manifests
+/// @param nextProducerId an id above all producer ids in those manifests
 public record TakeOverStores(
     int generation, int leaderEpoch, long nextProducerId, List<Partition> partitions)
     implements Command.WithVerdict {
-  /// A partition with objects in the store. Unless its own manifest stays unchanged, its topic
-  /// becomes tiered.
+  /// A partition with objects in the store. The take-over enables tiering for its topic, unless
+  /// `adoption` is [RemotePointer.Adoption#OWN].
   ///
   /// @param replacedEndOffset see [RemotePointer.TakeOver]
   public record Partition(
@@ -74,7 +76,8 @@ public record TakeOverStores(
     }
     for (Ownership.Store store : Ownership.Store.values()) {
       Ownership claim = image.remoteLogs().ownership(store);
-      // The command has watched only the remote store for an owner that still runs.
+      // The operator's command has checked only the remote store for a former owner that still
+      // runs. So the claim to the store of Iceberg tables gives way if it meets such an owner.
       if (claim.isRefused()) {
         events.add(claim.superseding(store == Ownership.Store.TABLES).event(store));
       }
@@ -83,8 +86,8 @@ public record TakeOverStores(
         events, Verdict.NONE, List.of(Note.warning("an operator has taken over the stores")));
   }
 
-  /// The claims change last, so each part of the events is safe: no leader can store a manifest
-  /// before.
+  /// An urgent command may be split over several log entries, so every prefix of its events must be
+  /// safe. That holds here: the claims change last, and until then no leader can store a manifest.
   @Override
   public boolean urgent() {
     return true;
@@ -116,7 +119,9 @@ public record TakeOverStores(
   }
 
   private static RemotePointerSet confirmed(RemotePointer pointer, Partition partition) {
-    // After a recovery, the records that are given up may be this cluster's own later uploads.
+    // A partition that keeps its own manifest gives up the store's newer records. After a recovery
+    // of the quorum, this cluster may have uploaded those records itself, so they count towards the
+    // former end of its remote log.
     long givenUpEnd = partition.adoption.keepsOwnManifest() ? partition.replacedEndOffset : 0;
     long formerEnd = Math.max(pointer.takeOver().formerEndOffset(), pointer.manifest().endOffset());
     return pointer

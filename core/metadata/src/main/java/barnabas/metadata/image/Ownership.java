@@ -5,25 +5,28 @@ import barnabas.world.Invariant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A cluster's claim to one store (ADR 43). Only the owner of a store may change it.
+/// A cluster's claim to one store (ADR 43). Only the owner may change the store.
 ///
 /// The owner keeps a numbered *token* in the store, replaces it every few seconds, and commits the
-/// name of each token here. A cloned or restored disk has an older name than the store, and so does
-/// a cluster whose store was restored. That is how they notice that they are not the owner.
+/// name of each token here. A cluster on a cloned or restored disk finds a newer token in the store
+/// than it has committed. A cluster whose store was restored finds an older token. Either way, the
+/// cluster notices that it is not the owner.
 ///
 /// @param version rises with each change, so that a change from an outdated state is rejected
 /// @param origin tells apart clusters that were formed with the same id; empty before any attempt
-/// @param token the last confirmed one. The store need not have it; see [Token#wasStored]
+/// @param token the last confirmed token. The store need not have that token; see [Token#wasStored]
 /// @param attempts the nonces of this cluster's unconfirmed tokens, which have the next number
-/// @param brokerEpoch the registration of the broker that has stored the confirmed token
-/// @param nextBrokerEpoch the brokers with lower epochs were running when that token was begun
+/// @param brokerEpoch the epoch of the broker that has stored the confirmed token
+/// @param nextBrokerEpoch the brokers with a lower epoch had registered before the confirmed token
+///   was begun, and only those brokers may change the store
 /// @param ownedMs how long the cluster has run as the owner. Deletions wait by this clock, which
 ///   survives restarts, and stands still while a cluster is down
 /// @param yields whether the generation was raised without a check that the former owner has
 ///   stopped, as by a recovery of the quorum. The cluster then gives way to an owner that still
 ///   runs
-/// @param refusal why the cluster is not the owner; empty if nothing shows that
-/// @param rivalGeneration with a refusal, the highest generation in the store, or [#NO_TOKENS]
+/// @param refusal why the cluster is not the owner; empty if the claim is not refused
+/// @param rivalGeneration if the claim is refused, the highest generation in the store, or
+///   [#NO_TOKENS]
 public record Ownership(
     long version,
     String origin,
@@ -71,13 +74,15 @@ public record Ownership(
   public record Token(int generation, long number, int nonce) {
     private static final int NO_NONCE = 0;
 
-    /// A position in the order of tokens, for which no broker has stored a token.
+    /// A placeholder with a generation and a number, which can be compared with real tokens. No
+    /// broker has written it to the store.
     static Token unstored(int generation, long number) {
       return new Token(generation, number, NO_NONCE);
     }
 
-    /// Whether a broker has stored this token, so that a store without it is not the cluster's
-    /// latest. False before the first token, and after a take-over or a recovery.
+    /// Whether a broker has written this token to the store. If so, a store that lacks the token
+    /// does not have the cluster's latest state. False before the first token, and for the
+    /// placeholder that a take-over or a recovery sets.
     public boolean wasStored() {
       return nonce != NO_NONCE;
     }

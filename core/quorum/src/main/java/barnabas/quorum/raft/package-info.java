@@ -13,9 +13,9 @@
 /// received(a follower synced 8)  Apply entry 8
 /// ```
 ///
-/// The leader's own sync runs beside those of its followers, and counts like any other. [Writes]
-/// keeps one store in flight, and [Progress] one message with entries for each peer, so no queue
-/// grows behind a slow disk or node.
+/// The leader syncs at the same time as its followers, and its sync counts like a follower's.
+/// [Writes] allows one disk write in flight, and [Progress] allows one message with entries in
+/// flight to each peer. So no queue grows behind a slow disk or node.
 ///
 /// - A message that depends on a sync, such as a vote, is emitted only after [Raft#stored].
 ///   Otherwise a node could restart and vote twice in one term.

@@ -1,6 +1,6 @@
 /// The code that leaders, followers, repairs and tiered storage share. Those packages cannot depend
-/// on `barnabas.replica`, which creates their objects, so they see their replica through this
-/// package.
+/// on `barnabas.replica`, because that package depends on them. So they reach their replica through
+/// this package.
 ///
 /// Start with [LocalReplica], this broker's replica of one partition. [ReplicationContext] has the
 /// state that the replicas of one loop share, and [ClusterLinks] has that loop's connections.

@@ -23,11 +23,11 @@
 /// - A log is never truncated to the high watermark, which may lag behind committed records
 ///   (KIP-101).
 /// - [ReceiveMemory] bounds the records that wait for a disk. If one log directory hangs, its
-///   replicas stop copying and the other directories get a reserve.
-/// - [FlowControl] and [CopyPacer] slow the copy of a new replica, so a producer's batch queues
-///   behind little of that copy.
+///   replicas stop copying, and the other directories continue with reserved memory.
+/// - [FlowControl] and [CopyPacer] slow the copy of a new replica, so that a producer's batch never
+///   has to wait behind much of the copied data.
 /// - [FollowerReads] serves consumers (KIP-392) only while this replica is in the ISR. A request
-///   that would make a consumer reset its position goes to the leader, since this log may only be
-///   behind.
+///   that would make a consumer reset its position goes to the leader, since this replica may
+///   merely lag behind.
 @org.jspecify.annotations.NullMarked
 package barnabas.replica.follower;

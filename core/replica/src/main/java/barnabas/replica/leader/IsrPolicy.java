@@ -158,8 +158,8 @@ final class IsrPolicy implements IsrRequests.Proposer {
     return follower.mayBeInSync() || isEligible(follower);
   }
 
-  /// Like [#mayBeElected], but a doubtful follower counts only if its log reaches the high
-  /// watermark.
+  /// Like [#mayBeElected], but a follower in the last known ELR, which may have lost records,
+  /// counts only if its log reaches the high watermark.
   boolean mayLead(FollowerState follower, long endOffset) {
     return follower.mayBeInSync()
         || commits.leadership().isComplete(follower.brokerId())

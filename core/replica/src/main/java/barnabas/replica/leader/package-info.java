@@ -14,14 +14,15 @@
 ///
 /// [Followers] accepts replication streams, and keeps a [FollowerState] for each follower. If the
 /// leader has synced up to offset 120 and its in-sync followers report 110 and 100, the high
-/// watermark is 100. When [IsrPolicy] has had the controller remove the slower follower, the high
-/// watermark becomes 110. [Transactions] writes markers, and [OffsetLookup] answers ListOffsets.
+/// watermark is 100. If [IsrPolicy] asks the controller to remove the slower follower from the ISR,
+/// the high watermark becomes 110 after that removal. [Transactions] writes markers, and
+/// [OffsetLookup] answers ListOffsets.
 ///
 /// - An ISR change takes effect through the metadata, never through a response. Until then, the
 ///   high watermark waits for both the old and the proposed members. Otherwise the controller could
 ///   elect a replica that lacks committed records.
 /// - The high watermark stands still while the ISR is below `min.insync.replicas`, so the replicas
-///   that left last have all committed records (KIP-966).
+///   that were the last to leave the ISR have all committed records (KIP-966).
 /// - [RefusedProducers] remembers a producer's first refused batch, so that its later batches in
 ///   flight are not accepted out of order.
 /// - A marker may arrive late or twice. A marker that would end a later transaction than its own is

@@ -9,8 +9,8 @@
 /// through *pages*. The cluster's metadata has a *pointer* to the committed manifest.
 ///
 /// A store may carry out a request long after reporting its failure. So no object is ever changed,
-/// no [ObjectName] is used twice, and each name has the number of the first manifest that may list
-/// it:
+/// no [ObjectName] is used twice, and each name includes the number of the first manifest that may
+/// list the object:
 ///
 /// ```
 /// pointer --> manifest 8 --> data 6, data 7, data 8   live
@@ -22,11 +22,11 @@
 /// without superseded records (ADR 37), and [RemoteSearch] finds a record by its timestamp.
 ///
 /// - A draft deletes nothing, so a failed or repeated change cannot harm the committed manifest.
-/// - [RemoteSweep] deletes an object only if a committed manifest of at least the object's number
-///   does not name the object. No later manifest can name such an object, so even a deposed leader
-///   deletes safely.
-/// - A copy of the whole cluster would have other manifests with the same numbers. So only one
-///   cluster owns a store, and shows that with [OwnerTokens] (ADR 43).
+/// - [RemoteSweep] deletes an object only if it is missing from a committed manifest whose number
+///   is at least the object's number. No later manifest can list such an object, so even a deposed
+///   leader deletes safely.
+/// - A clone of the cluster would write different manifests with the same numbers. So only one
+///   cluster owns a store, and proves its ownership with [OwnerTokens] (ADR 43).
 /// - Manifests, pages, footers and batches have checksums. A mismatch is a [DamagedObject], and is
 ///   never served.
 @org.jspecify.annotations.NullMarked

@@ -16,7 +16,7 @@
 /// - A donor serves only batches that are committed, or known to match the asking replica's log.
 ///   Other batches could differ at the same offset.
 /// - Retention may delete damaged batches before their repair. [ProducerRepair] then fetches the
-///   producers of those batches from a donor. Otherwise a retry of such a batch would be stored
-///   twice.
+///   producer state of those batches from a donor. Otherwise a retry of such a batch would be
+///   stored twice.
 @org.jspecify.annotations.NullMarked
 package barnabas.replica.repair;

@@ -19,8 +19,8 @@
 /// unconfirmed may send about 1 MiB more, and then waits for the next `Poll`. So a follower with a
 /// slow disk does not fill the leader's memory.
 ///
-/// - A stream is held until the leader's metadata and log are ready for the stream, so a fail-over
-///   needs no error and no backoff.
+/// - A new stream waits until the leader's metadata and log are ready, so a fail-over needs no
+///   error and no backoff.
 /// - A stream sends records only once the follower's log is known to match. Otherwise the follower
 ///   would append after records that the leader does not have.
 /// - In-sync replicas get at least every second chunk, so a replica that catches up does not delay

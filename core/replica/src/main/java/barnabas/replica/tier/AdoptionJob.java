@@ -4,8 +4,8 @@ import barnabas.log.readiness.Need;
 import barnabas.world.RemoteStorage;
 import java.io.IOException;
 
-/// Brings the pointer up to date after a recovery of the quorum, a rebuild or a take-over. Owned by
-/// the partition's loop.
+/// Updates the partition's pointer to its manifest after a recovery of the quorum, a rebuild or a
+/// take-over. Owned by the partition's loop.
 ///
 /// The store may then have a newer manifest than the pointer names, and a job that began from the
 /// pointer would drop the newer records. So this job runs before any other: it searches the store,

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs and commits the next step of a compaction pass. Owned by the partition's loop.
 ///
-/// The pass may go on only from a step that is in force, but the controller's answer to a commit
-/// can be lost. So the job tells the pass whether the pointer names the step's manifest, whatever
-/// the answer was.
+/// The pass may continue only from a step that was committed, but the controller's answer to a
+/// commit can be lost. So the job does not rely on the answer: it tells the pass whether the
+/// pointer in the metadata names the step's manifest.
 final class CompactionJob extends TierJob {
   private final Compactions.Pass pass;
 
@@ -34,7 +34,8 @@ final class CompactionJob extends TierJob {
     pass.stepEnded(ObjectName.of(replica.leadership().remote().manifest()).equals(result), failure);
   }
 
-  /// The size of a step is known only afterwards, so the quota delays the commit.
+  /// Commits the step once the quota allows. The bytes that a step moves are known only after the
+  /// step, so the quota delays the commit and not the step itself.
   private void stored(RemoteLog base, RemoteLog next) {
     result = next.name();
     context

@@ -21,7 +21,7 @@ import org.slf4j.event.Level;
 ///
 /// A leader whose log ends before the remote log, or differs from it, would assign offsets that
 /// stored records already have. So such a log is emptied, and begins again at the remote end with
-/// the manifest's producers. A log that lacks only transaction markers gets those markers.
+/// the manifest's producer state. A log that lacks only transaction markers gets those markers.
 final class RestartJob extends TierJob {
   private static final Logger LOG = LoggerFactory.getLogger(RestartJob.class);
 
@@ -55,7 +55,9 @@ final class RestartJob extends TierJob {
     }
   }
 
-  /// A producer's next marker could contradict the stored outcome.
+  /// Appends the transaction markers that the local log has lost, with the outcomes that the
+  /// manifest records. Otherwise the producer's next marker would end such a transaction, possibly
+  /// with the opposite outcome.
   private @Nullable IOException appendMarkers(Manifest stored) {
     for (ProducerEntry open : policy.tiers().unmarked()) {
       boolean committed =

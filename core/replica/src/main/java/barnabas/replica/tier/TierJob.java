@@ -76,7 +76,8 @@ abstract sealed class TierJob
     return (int) context.host().randomness().nextLong();
   }
 
-  /// Receives the result of a job that has deferred its draft, and so has no manifest to commit.
+  /// Receives the result of a job that has stored objects but no manifest ([ManifestDraft#defer]),
+  /// and so has nothing to commit.
   void deferred(RemoteLog next) {}
 
   /// Frees what the job holds, before the next job can begin.
@@ -218,8 +219,8 @@ abstract sealed class TierJob
 
   /// The collaborators that each kind of job needs.
   ///
-  /// @param pool stores the objects
-  /// @param ended gets null unless the job has failed
+  /// @param pool the thread pool that stores the objects
+  /// @param ended is called when the job ends, with its failure or else with null
   record Setup(
       TierContext context,
       LocalReplica replica,

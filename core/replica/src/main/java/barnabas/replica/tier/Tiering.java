@@ -52,7 +52,7 @@ public final class Tiering {
   private final MemoryQueue searches = new MemoryQueue(SEARCHES_MAX);
   private final Map<LocalReplica, RemoteReader> readers = new LinkedHashMap<>();
 
-  /// The operation that each replica waits for; a replica without one has no entry.
+  /// The running operation of each replica. A replica without a running operation has no entry.
   private final Map<LocalReplica, Operation> operations = new HashMap<>();
 
   private final long intervalMs;
@@ -372,14 +372,15 @@ public final class Tiering {
     }
   }
 
-  /// Work that a check begins and that ends later. Each check would begin the same work again while
-  /// the result is missing, so a replica has at most one operation at a time.
+  /// Asynchronous work that a check of a replica begins. Until the result arrives, each further
+  /// check would begin the same work again. So a replica has at most one operation at a time.
   private enum Operation {
     /// Waits for the controller to raise the start offset past records that were never uploaded.
     EXPIRING_BACKLOG,
     /// Waits for the log to delete its first records.
     DELETING_LOCAL_RECORDS,
-    /// Waits for the manifest's producers or, after a failed read, for the next attempt.
+    /// Waits for the producer state from the manifest. After a failed read, waits for the next
+    /// attempt.
     RESTORING_PRODUCERS
   }
 }

@@ -27,7 +27,8 @@ sealed class UploadJob extends TierJob permits WholeUploadJob {
   private static final Logger LOG = LoggerFactory.getLogger(UploadJob.class);
   private static final long SYNC_WAIT_MS = 200;
 
-  /// Beyond this number, a manifest has only the producers that may still retry.
+  /// If a log has more producers than this, its manifest omits idle producers. Those that may still
+  /// retry a batch are kept.
   private static final int IDLE_PRODUCERS_MAX = 1_000;
 
   /// Null until the job has begun to read the local log.
@@ -42,7 +43,7 @@ sealed class UploadJob extends TierJob permits WholeUploadJob {
     withManifest(this::select);
   }
 
-  /// The end of the records that need no upload.
+  /// The offset at which this upload continues. The records before it need no upload.
   long uploadedOffset(RemoteLog base) {
     return pointer.endOffset();
   }

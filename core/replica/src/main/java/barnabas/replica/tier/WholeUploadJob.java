@@ -4,10 +4,10 @@ import barnabas.replica.remote.ObjectContent;
 import barnabas.replica.remote.RemoteLog;
 import java.util.Objects;
 
-/// Stores the next object of a [WholeUpload], which explains why a part of a compacted log must not
-/// be committed. Only the job with the last object commits a manifest. Each earlier job leaves its
-/// result in the [WholeUpload], and the next job continues from that result instead of the pointer.
-/// Owned by the partition's loop.
+/// Stores the next object of a [WholeUpload]. See that class for why a compacted log must be
+/// committed as a whole. Only the job with the last object commits a manifest. Each earlier job
+/// leaves its result in the [WholeUpload], and the next job continues from that result instead of
+/// the pointer. Owned by the partition's loop.
 final class WholeUploadJob extends UploadJob {
   private final WholeUpload whole;
 

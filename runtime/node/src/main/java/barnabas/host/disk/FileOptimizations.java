@@ -48,8 +48,8 @@ public interface FileOptimizations {
   /// that is opened later, so each sync must ask.
   default void checkWriteBacks() throws IOException {}
 
-  /// Grows a file by space that is allocated, but not written. Only a hint: the caller checks the
-  /// size.
+  /// Extends a file with disk space that is allocated but not written. An implementation may do
+  /// nothing, so the caller must check the file's size afterwards.
   default void allocate(Path file, long position, long size) {}
 
   /// A deletion, or a rename that replaces a file.

@@ -37,8 +37,9 @@ final class GatherWrites {
     }
   }
 
-  /// Writes the whole sectors that are aligned in memory through `direct`, and the rest through
-  /// `cached`, in the order of the file.
+  /// Writes the whole sectors that are aligned in memory through the channel `direct`, and all
+  /// other bytes through the channel `cached`. The writes are made in the order of their file
+  /// positions.
   static void writeUncached(
       FileChannel cached, FileChannel direct, long position, List<ByteBuffer> sources)
       throws IOException {
@@ -50,8 +51,9 @@ final class GatherWrites {
     }
   }
 
-  /// Splits a write into pieces that end at multiples of `pieceBytes` after its first sector's
-  /// start.
+  /// Splits a write into pieces of `pieceBytes`. If `position` is inside a sector, the first piece
+  /// is shorter by the bytes of that sector before `position`, so that the later pieces are
+  /// aligned.
   static List<List<ByteBuffer>> split(long position, List<ByteBuffer> sources, int pieceBytes) {
     List<List<ByteBuffer>> pieces = new ArrayList<>(List.of(new ArrayList<>()));
     int left = pieceBytes - (int) (position % Folder.SECTOR_BYTES);

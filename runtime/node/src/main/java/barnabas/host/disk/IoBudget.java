@@ -95,7 +95,7 @@ public final class IoBudget {
     return idleNanos;
   }
 
-  /// The size of the calling thread's requests, a multiple of the sector size.
+  /// The size into which the calling thread splits its I/O requests: a multiple of the sector size.
   int pieceBytes() {
     return applies() ? pieceBytes(PRIORITY.get()) : 1 << 30;
   }
@@ -151,7 +151,8 @@ public final class IoBudget {
   synchronized void ended(Request request, long nanos) {
     Invariant.ordered(request.bytes, inFlightBytes, "a request must end once", request);
     used = true;
-    // A response from the page cache says nothing about a network volume.
+    // A read that was much faster than a network volume came from the page cache, and so says
+    // nothing about the volume's load.
     boolean fromDevice = !isNetworkVolume() || nanos > idleNanos / 2;
     if (fromDevice) {
       // One stall is no queue.

@@ -46,8 +46,9 @@ final class PageCacheEstimate {
 
     /// Called each second.
     ///
-    /// @param networkVolume if so, marks expire: a wrong one would block a loop for the kernel's
-    ///   whole read-ahead
+    /// @param networkVolume whether the directory is on a network volume. There, marks expire after
+    ///   a few seconds: if a part were wrongly taken for cached, reading it would block a loop for
+    ///   the kernel's whole read-ahead
     void tick(boolean networkVolume) {
       history.addLast(bytes.get());
       if (history.size() > REMOTE_WARM_SECONDS) {

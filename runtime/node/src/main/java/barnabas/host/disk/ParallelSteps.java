@@ -11,8 +11,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/// One call of [Folder#map] on several threads. They are platform threads, since a virtual thread
-/// that reads a file keeps its core, and two cores would then have only two reads in flight.
+/// One call of [Folder#map] on several threads. These are platform threads, since a virtual thread
+/// blocks its carrier thread while it reads a file. With virtual threads, a machine with two cores
+/// would have only two reads in flight.
 final class ParallelSteps<T, R> {
   private final List<T> items;
   private final Folder.Step<T, R> step;
@@ -26,9 +27,10 @@ final class ParallelSteps<T, R> {
     this.results = new AtomicReferenceArray<>(items.size());
   }
 
-  /// Throws the first failure itself, so that the caller can tell a full disk from a broken one.
+  /// Runs all steps. Throws the first failure unwrapped, so that the caller can tell a full disk
+  /// from a broken disk.
   List<R> run(int threadCount) throws IOException {
-    // Closing it waits for all threads.
+    // Closing the executor waits for all its threads.
     try (ExecutorService threads =
         Executors.newThreadPerTaskExecutor(Thread.ofPlatform().name("disk-step-", 0).factory())) {
       for (int i = 0; i < threadCount; i++) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// Writes a directory's dirty pages back within its [IoBudget]. Otherwise the kernel or a sync
 /// would send them all at once, and synced writes would wait for seconds. Guarded by itself.
 final class WriteBehind {
-  /// A file with more dirty bytes is written back at once, and on a network volume any other after
-  /// some seconds.
+  /// A file with more dirty bytes than this is written back at once. On a network volume, a file
+  /// with fewer dirty bytes is written back after [#AGE_NANOS_MAX].
   private static final int BACKLOG_BYTES = 2 << 20;
 
   /// A sync that a producer waits for may send this much at once.
@@ -70,8 +70,8 @@ final class WriteBehind {
     startWorker();
   }
 
-  /// On a network volume, writes a file's backlog with the caller's priority, and leaves the rest
-  /// to the sync that follows.
+  /// Prepares a sync. On a network volume, writes most of a file's dirty bytes back in pieces, with
+  /// the caller's priority. The sync that follows writes the rest.
   void beforeSync(File file) throws IOException {
     for (Dirty piece = takeBacklog(file); piece != null; piece = takeBacklog(file)) {
       Dirty next = piece;
@@ -126,7 +126,8 @@ final class WriteBehind {
     return piece;
   }
 
-  /// Pieces end at multiples of their size, so that no sector is written twice.
+  /// Removes and returns the next piece of a file's dirty range. A piece that does not end the
+  /// range ends at a multiple of `pieceBytes`, so that no sector is written twice.
   private Dirty take(File file, int pieceBytes) {
     Dirty range = Objects.requireNonNull(dirty.get(file));
 

@@ -88,7 +88,8 @@ final class KerberosClient implements ClientMechanism {
         : new DeniedException(what + ": " + reason);
   }
 
-  /// The JDK has no public type for a KDC that does not answer, so only the message shows that.
+  /// Whether the KDC could not be reached. The JDK has no public exception type for a KDC that does
+  /// not answer, so that case is recognized by the message.
   private static boolean isOutage(Throwable cause) {
     return cause instanceof SocketException
         || cause instanceof SocketTimeoutException

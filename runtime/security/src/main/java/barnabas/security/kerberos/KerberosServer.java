@@ -67,8 +67,8 @@ final class KerberosServer implements ServerMechanism {
         return Kerberos.as(subject, () -> step(token));
       } catch (SaslException e) {
         String reason = "the ticket is not accepted: " + Kerberos.reason(e);
-        // Two honest clients of one principal can look like a replay, and are to try again. The JDK
-        // names a replay only in the message.
+        // Two honest clients with the same principal can look like a replay attack, so the client
+        // is told to try again. The JDK reports a replay only in the exception's message.
         return reason.contains(REPLAY) ? new Unavailable(reason) : new Refused("", reason);
       }
     }

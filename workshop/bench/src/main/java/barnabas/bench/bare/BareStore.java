@@ -38,7 +38,8 @@ final class BareStore {
   private long flushed;
   private boolean journaling;
 
-  /// The bytes after `flushed` that only fill the journal's sectors. Pieces skip as many.
+  /// The number of bytes after `flushed` that only pad the journal's writes to whole sectors. The
+  /// writes to the segments skip that many bytes.
   private long padding;
 
   /// Whether the last batch was large.

@@ -25,7 +25,8 @@ class JournalFramesTest {
 
   @TempDir private Path directory;
 
-  /// A ring of three sectors. The second has a group of an earlier run, the third one of this run.
+  /// Writes a ring of three sectors. The second sector has a group from an earlier run of the
+  /// broker, and the third has a group from the current run.
   @BeforeEach
   void writeJournal() throws IOException {
     ByteBuffer file = ByteBuffer.allocate(RING + 3 * 4096).putLong(24, 7).putLong(32, 3 * 4096);

@@ -35,8 +35,9 @@ import org.slf4j.Logger;
 @Tag("slow")
 public class TestkitJarTest {
 
-  /// Adding the testkit should cost a project no more than kafka-clients, which its tests download
-  /// anyway: 10.9 MB in version 4.4.0. The jar has 8.4 MB, which leaves a fifth to spare.
+  /// The testkit should be no larger a download than kafka-clients (10.9 MB in version 4.4.0),
+  /// which a user's tests need anyway. The testkit's jar has 8.4 MB, so a fifth of this limit is
+  /// spare.
   private static final long BYTES_MAX = 10_500_000;
 
   public static Path jar() throws IOException {

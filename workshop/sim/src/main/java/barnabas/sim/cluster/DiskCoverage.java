@@ -112,8 +112,10 @@ final class DiskCoverage implements DiskFaults {
     }
   }
 
-  /// Reads a written group's header and first frame, by docs/format/journal.md. A log that bypasses
-  /// the journal leaves a frame that begins with a sector of its segment, but not with a batch.
+  /// Counts the coverage points that a written group shows in its header and first frame (see
+  /// docs/format/journal.md). A log that bypasses the journal still sends it the last, partial
+  /// sector of a flush. Such a frame is recognized because it begins at a sector boundary of its
+  /// segment, but not at the start of a batch.
   private void seeGroup(long position) {
     ByteBuffer group;
     try {

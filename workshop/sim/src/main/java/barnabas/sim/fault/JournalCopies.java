@@ -22,7 +22,7 @@ final class JournalCopies {
 
   private JournalCopies() {}
 
-  /// The indexes of the ring's sectors that belong to such groups.
+  /// The indexes of the ring's sectors whose group holds the only copy of a batch.
   ///
   /// @param ring the ring without its headers
   static BitSet soleSectors(SimMedium medium, ByteBuffer ring) {

@@ -180,7 +180,8 @@ final class RecordCorrupter {
   /// The offsets of a whole segment, or of a batch.
   private record Span(long fromOffset, long toOffset) {}
 
-  /// The batches of a segment, and where they are stored: those of a small log in its cell.
+  /// The batches of a segment, and the file and position at which they are stored. For a small log,
+  /// that is its cell in the file `small-logs`.
   private record Batches(String segment, String path, int position, ByteBuffer bytes) {}
 
   /// A batch in which a bit may be flipped.

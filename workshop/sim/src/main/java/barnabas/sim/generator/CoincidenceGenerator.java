@@ -83,7 +83,7 @@ final class CoincidenceGenerator extends EventGenerator {
     }
   }
 
-  /// The power goes in the midst of writes that reach over several sectors of the disk.
+  /// Cuts the power during writes that span several sectors of the disk.
   private void tornWhileWritten(int broker, long atMs) {
     add(atMs, new Event.CutPowerMidway(broker, 1 + random.nextInt(60), random.nextInt(2_000)));
     burst(broker, atMs, 2_000, random.chance(50) ? 400 : LARGE_BYTES_MAX);

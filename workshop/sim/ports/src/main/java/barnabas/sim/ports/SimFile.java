@@ -97,8 +97,8 @@ public final class SimFile implements LeasedFile {
     writeChecked(position, all.flip());
   }
 
-  /// As durable as any unsynced write. A direct write into existing sectors could leave readers
-  /// with stale pages, so it is a bug.
+  /// Simulates a direct write, which is no more durable than any other unsynced write. A direct
+  /// write into existing bytes could leave readers with stale pages, so it is reported as a bug.
   @Override
   public void writeUncached(long position, List<ByteBuffer> sources) throws IOException {
     if (position < inode.size()) {
