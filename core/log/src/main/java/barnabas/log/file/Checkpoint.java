@@ -186,7 +186,7 @@ public final class Checkpoint {
     }
   }
 
-  /// Whether the directory has had a checkpoint, even if the file is gone.
+  /// Whether the directory has had a checkpoint, even if the checkpoint's file is now gone.
   public static boolean wasStored(Folder folder) throws IOException {
     return state(folder) == CHECKPOINTED || folder.exists(NAME);
   }

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 ///   invalid
 /// @param startOffset the first readable offset
 /// @param journalFloor entries of earlier journal groups are ignored for this log
-/// @param cut where the log began or was last truncated, or a later point before which segments may
-///   have been rewritten; the log is synced up to here
-/// @param hasDeletedProducers whether the log has producers before its start offset. This
-///   distinguishes a lost or unwritten `deleted-producers` from a log that needs none
+/// @param cut the point at which the log began or was last truncated. Compaction moves the cut
+///   forward before it rewrites earlier segments. The log is synced up to the cut
+/// @param hasDeletedProducers whether batches before the start offset have left producer state.
+///   This distinguishes a lost or unwritten `deleted-producers` from a log that needs none
 /// @param tags tagged fields written by a later release
 public record LogMetadata(
     int generation,
@@ -162,8 +162,9 @@ public record LogMetadata(
     }
   }
 
-  /// Makes the files of several logs durable with the content that they show, and so their names.
-  /// As in [#store], one copy is synced before the other is written, but all logs share the syncs.
+  /// Rewrites and syncs the `facts` files of several logs with their present content, and syncs the
+  /// logs' folders. As in [#store], one copy is synced before the other is written, but all logs
+  /// share the syncs.
   public static void confirm(Folder folder, List<LogId> logs) throws IOException {
     List<String> paths = logs.stream().map(LogMetadata::path).toList();
     folder.map(paths, path -> writeAgain(folder, path, 0));

@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads what a log directory says about its logs, and gives the [LogEvidence] of each loaded one.
-/// It changes no file, so `barnabas log inspect` sees the same as a start. Owned by one disk task.
+/// Reads what a log directory says about its logs, and gives the [LogEvidence] of each loaded log.
+/// It changes no file, so `barnabas log inspect` can use it and see what a broker's start would
+/// see. Owned by one disk task.
 ///
 /// The constructor reads the small files. The caller then passes each frame of the journal to
 /// [#add], and ends with [#journalEnded]. A file with a fixed name is read in the constructor;
@@ -54,11 +55,12 @@ final class DirectoryEvidence {
   /// A folder that a start deletes.
   record Leftover(Kind kind, String name) {
     enum Kind {
-      /// That of a deleted log, which has its suffix already.
+      /// The folder of a deleted log, already renamed with the suffix for deleted folders.
       DELETED,
-      /// The interrupted copy of a small log, which is still whole in `small-logs`.
+      /// The folder into which a small log was being copied. The log is still whole in
+      /// `small-logs`.
       UNFINISHED_COPY,
-      /// That of a log whose creation was interrupted before anything could be appended.
+      /// The folder of a log whose creation was interrupted before anything could be appended.
       UNFINISHED_LOG
     }
   }
@@ -83,12 +85,12 @@ final class DirectoryEvidence {
       LOG.error("the journal is gone: records not yet synced to their segment files are lost");
       lostEnds.addToAll(Loss.END);
     }
-    // A new ring counts as stopped cleanly.
+    // Until the journal is read, it counts as stopped cleanly, as a new journal does.
     this.directory = directory(true, false);
   }
 
-  /// Notes an intact frame of the journal. Returns whether its batches may be missing from their
-  /// segment; those of a small log are collected for [SummaryRecovery#finish] instead.
+  /// Notes an intact frame of the journal. Returns whether the frame's batches may be missing from
+  /// their segment. The batches of a small log are collected for [SummaryRecovery#finish] instead.
   boolean add(JournalFrame frame, ByteBuffer payload) throws IOException {
     if (!logs.containsKey(frame.log()) && summaries.isLoadedBy(frame)) {
       addLoaded(frame.log(), 0);
@@ -108,7 +110,7 @@ final class DirectoryEvidence {
   }
 
   /// Notes how the journal was stopped, and its damage. After a clean stop the segments have all
-  /// records, so damage in the journal loses none.
+  /// records, so damage in the journal loses no record.
   void journalEnded(JournalReplay journal) {
     for (JournalDamage damage : journal.damages()) {
       LOG.error("the journal is damaged: {}", damage.message());
@@ -133,7 +135,8 @@ final class DirectoryEvidence {
     damagedFrames.values().forEach(all -> all.forEach(each -> summaries.lose(each.header())));
   }
 
-  /// Adds a log that turns out to need a recovery, although its slot has called it unloaded.
+  /// Adds a log that turns out to need a recovery, although its slot in `summaries` marks it as
+  /// unloaded.
   ///
   /// @param durableEnd the offsets before it were acknowledged
   void addLoaded(LogId log, long durableEnd) throws IOException {
@@ -142,10 +145,10 @@ final class DirectoryEvidence {
     logs.put(log, loaded);
   }
 
-  /// Changes nothing here, so several threads may call it.
+  /// Returns the evidence for one log. Changes no state, so several threads may call this method.
   ///
   /// @param log one of [#logs]
-  /// @param names those in the log's folder
+  /// @param names the file names in the log's folder
   LogEvidence of(LogId log, List<String> names) {
     LoadedLog loaded = Objects.requireNonNull(logs.get(log));
     List<DamagedFrame> damaged = new ArrayList<>(damagedFrames.getOrDefault(log, List.of()));
@@ -164,7 +167,8 @@ final class DirectoryEvidence {
     return markedClean;
   }
 
-  /// Whether the journal and `summaries` agree with that mark. Known after [#journalEnded].
+  /// Whether the journal and `summaries` confirm the clean stop that `clean-shutdown` reports.
+  /// Known after [#journalEnded].
   boolean isCleanStop() {
     return directory.cleanStop();
   }
@@ -205,8 +209,8 @@ final class DirectoryEvidence {
     return lostEnds;
   }
 
-  /// A missing checkpoint counts as lost if `clean-shutdown` or the journal shows that one was
-  /// written. Each clean stop writes one.
+  /// A missing checkpoint counts as lost if `clean-shutdown` or the journal shows that a checkpoint
+  /// was written. Each clean stop writes a checkpoint.
   private LogEvidence.Directory directory(boolean journalClean, boolean journalFollowsCheckpoint) {
     return new LogEvidence.Directory(
         markedClean && journalClean && !summaries.wasOutdated(),
@@ -260,7 +264,8 @@ final class DirectoryEvidence {
         LogMetadata.read(folder, log), checkpoint().get(log), summaries.slotOf(log));
   }
 
-  /// A new log's folder gets an empty first segment, and then `facts`.
+  /// Whether the creation of a log was interrupted. A new folder gets an empty first segment and
+  /// then `facts`, so an interrupted creation leaves at most that segment and unfinished files.
   private boolean isUnfinished(LogId log) throws IOException {
     for (String name : folder.list(log.folderName())) {
       boolean isFirstSegment = LogFiles.segmentBase(name) == 0;
@@ -273,7 +278,7 @@ final class DirectoryEvidence {
     return true;
   }
 
-  /// A log's sources, and what each frame of the journal needs of them.
+  /// A log's sources, and the values from those sources with which each journal frame is compared.
   private static final class LoadedLog {
     private final LogSources sources;
     private final long journalFloor;

@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
 public final class DirectoryRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryRecovery.class);
 
-  /// The logs that share their syncs. The plans of that many logs are in memory at a time.
+  /// The number of logs that are recovered together and share their syncs. The plans of that many
+  /// logs are in memory at a time.
   private static final int LOGS_AT_ONCE = 2_048;
 
   private final Folder folder;
@@ -97,21 +98,22 @@ public final class DirectoryRecovery {
     return evidence.hasDamagedFrames() ? rest : rest.resume(_ -> false);
   }
 
-  /// A folder loses its name durably before its files are deleted. Otherwise a power cut could
-  /// bring back a log with some of its files.
+  /// Deletes a leftover folder. A log's folder is durably renamed before its files are deleted.
+  /// Otherwise a power cut could bring back a log with some of its files.
   private void delete(DirectoryEvidence.Leftover leftover) throws IOException {
     String name = leftover.name();
     switch (leftover.kind()) {
       case DELETED -> folder.sync("");
       case UNFINISHED_COPY -> name = LogTasks.retire(folder, LogId.ofFolder(name));
       case UNFINISHED_LOG -> {
-        // Any part of this folder is again an unfinished log.
+        // Needs no rename: a partly deleted folder is still recognized as an unfinished log.
       }
     }
     LogTasks.deleteFolder(folder, name);
   }
 
-  /// The journal may be hundreds of megabytes, so one pass both reads it and applies it.
+  /// The journal may be hundreds of megabytes, so a single pass both collects the evidence and
+  /// writes the batches to their segments.
   private static void replay(
       DirectoryEvidence evidence, ReplayedWrites writes, JournalFrame frame, ByteBuffer payload)
       throws IOException {
@@ -187,7 +189,8 @@ public final class DirectoryRecovery {
         && !LogTasks.storeCheckpoint(folder, entries)) {
       LOG.warn("no space for a checkpoint: the next startup will scan some logs again");
       checkpointed.addAll(evidence.checkpoint().keySet());
-      // A folder that a move has just renamed may be about to become the only copy of its log.
+      // Syncs the directory even without a checkpoint: a move may have just renamed a log's folder,
+      // and that folder may soon be the log's only copy.
       folder.sync("");
     }
     return checkpointed;

@@ -9,10 +9,11 @@ import java.util.Locale;
 /// The evidence and the plan of one log in words, for `barnabas log inspect`. The words are those
 /// of the table in docs/format/log.md.
 ///
-/// @param facts this and the next two are `valid`, `missing`, `damaged` or `older`
+/// @param facts `valid`, `missing`, `damaged` or `older`; `checkpoint` and `slot` have the same
+///   values
 /// @param producers `none`, `snapshot` or `replay`
-/// @param losses those that are known before the segments are read
-/// @param repairs in their order
+/// @param losses the losses that are known before the segments are read
+/// @param repairs the repairs, in the order in which they are made
 public record ExpectedRecovery(
     String facts,
     String checkpoint,

@@ -11,11 +11,11 @@ record LogEvidence(LogSources sources, Directory directory, Journal journal, Log
   /// The state of one of the [LogSources].
   enum State {
     VALID,
-    /// There is no such file or entry. That is normal for an entry.
+    /// There is no such file or entry. A missing entry is normal.
     MISSING,
-    /// The file is unreadable or gone, so it may have had an entry.
+    /// The file is unreadable, or a file of entries is lost. An entry for this log may be lost too.
     DAMAGED,
-    /// A truncation or a compaction came after it.
+    /// A truncation or a compaction came after the source was written.
     OLDER
   }
 
@@ -27,11 +27,11 @@ record LogEvidence(LogSources sources, Directory directory, Journal journal, Log
   /// @param slotsLost whether some slots of `summaries` are unreadable. A damaged slot does not say
   ///   which log it was for
   record Directory(boolean cleanStop, boolean checkpointLost, boolean slotsLost) {
-    /// For a log that this process has synced itself.
+    /// The state to assume for a log that this process has synced itself.
     static final Directory SYNCED = new Directory(true, false, false);
   }
 
-  /// The evidence in the journal's groups since the log's floor.
+  /// The evidence in the journal's groups from the log's journal floor on.
   ///
   /// @param durableEnd the offsets before it were acknowledged; 0 if the journal does not say
   /// @param damagedFrames synced frames that are unreadable, and whose offsets must not be assigned
@@ -40,7 +40,8 @@ record LogEvidence(LogSources sources, Directory directory, Journal journal, Log
     static final Journal EMPTY = new Journal(0, List.of());
   }
 
-  /// Of a log that has not changed since this process, or one that stopped cleanly, has synced it.
+  /// The evidence for a log that has not changed since it was synced, either by this process or by
+  /// a process that stopped cleanly.
   static LogEvidence ofSynced(LogSources sources, List<String> names) {
     return new LogEvidence(sources, Directory.SYNCED, Journal.EMPTY, LogListing.of(names));
   }

@@ -116,7 +116,8 @@ public final class LogInspection {
             : LogEvidence.ofSynced(sources(log), names));
   }
 
-  /// The plan whose acknowledged end the segments must reach by themselves, before any replay.
+  /// The plan for a log if the journal is ignored. The segments must reach this plan's acknowledged
+  /// end even without a replay of the journal.
   private RecoveryPlan planWithoutJournal(LogId log) throws IOException {
     LogSources sources = sources(log);
     return RecoveryDecision.decide(

@@ -145,7 +145,7 @@ public final class LogRecovery {
     String path = log.folderName() + "/" + repair.file();
     switch (repair.action()) {
       case CONFIRM_FACTS -> {
-        // DirectoryRecovery has done it.
+        // DirectoryRecovery has already made this repair, for many logs at once.
       }
       case DELETE_UNFINISHED -> folder.delete(path);
       case DELETE_BLOCKS, DELETE_SNAPSHOT -> {
@@ -169,8 +169,8 @@ public final class LogRecovery {
     }
   }
 
-  /// A file of another size has new batches after the cut, or was not truncated at all. The scan
-  /// syncs such a file.
+  /// Repeats and syncs a segment's truncation, if the file ends at `position`. A file of another
+  /// size has new batches after the cut, or was not truncated at all. The scan syncs such a file.
   private void syncCut(String path, int position) throws IOException {
     DiskFile file = folder.open(path);
     try {
@@ -202,7 +202,8 @@ public final class LogRecovery {
   private List<Damage> report(@Nullable Damage missed) {
     long startOffset = plan.facts().startOffset();
     List<Damage> damages = new ArrayList<>(segments.damages());
-    // Damage that an earlier start has found is still there: a repair rebuilds the producers.
+    // A gap in the producer state means that damage from an earlier start is still there, because a
+    // repair would have rebuilt that state.
     if (missed != null
         && damages.stream().noneMatch(each -> each.toOffset() >= missed.toOffset())) {
       damages.add(missed);
@@ -212,9 +213,9 @@ public final class LogRecovery {
     return damages;
   }
 
-  /// The log's entry for the next checkpoint. It normally keeps its recovery point, and only gets
-  /// the new end: a later point needs stored epochs and producers, which would delay the start by
-  /// several syncs for each log.
+  /// The log's entry for the next checkpoint. The entry normally keeps its recovery point, and only
+  /// gets the new end. A later point would require storing the epochs and the producer state, which
+  /// would delay the start by several syncs for each log.
   private Checkpoint.Entry nextEntry(
       RecoveryPoint end, EpochHistory epochs, ProducerStates producers) throws IOException {
     if (plan.entry() instanceof Checkpoint.Entry entry) {
@@ -230,7 +231,7 @@ public final class LogRecovery {
   }
 
   /// Stores the epochs and producers at the log's end, and returns an entry with that recovery
-  /// point. On a full disk, it returns one that the next start ignores.
+  /// point. On a full disk, it returns an entry that the next start ignores.
   private Checkpoint.Entry storeState(
       Checkpoint.Entry atCut, RecoveryPoint end, EpochHistory epochs, ProducerStates producers)
       throws IOException {

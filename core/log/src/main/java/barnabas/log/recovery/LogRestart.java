@@ -16,7 +16,7 @@ import java.util.List;
 /// Empties a log and restarts it at an offset, as a follower does when it has no records in common
 /// with its leader.
 ///
-/// @param producers the state at the offset; see `ProducerSnapshot.before`
+/// @param producers the producer state at the offset; see `ProducerSnapshot.before`
 /// @param journalFloor the first journal group that is valid for the log afterwards
 public record LogRestart(
     LogId log, LogMetadata facts, long offset, ByteBuffer producers, long journalFloor)

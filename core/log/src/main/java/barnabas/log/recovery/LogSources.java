@@ -9,11 +9,11 @@ import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SummaryFile;
 import org.jspecify.annotations.Nullable;
 
-/// The three places that store a log's position, and the rules for which of them count.
+/// The three places that store a log's position, and the rules that say which place to trust.
 ///
 /// They are written at different times, and each may be missing, damaged, or an older copy that
-/// someone has put back. The *generation* orders them: each truncation raises it, and it is durable
-/// in `facts` before any entry has it. So there are two rules:
+/// someone has put back. The *generation* orders them: each truncation raises it, and a new
+/// generation is durable in `facts` before any entry has that generation. So there are two rules:
 ///
 /// 1. Only sources of the highest generation count. An entry from before a truncation names
 ///    positions at which other batches may be now. If `facts` has generation 3 and the checkpoint
@@ -31,10 +31,11 @@ record LogSources(
     Checkpoint.@Nullable Entry checkpoint,
     Checkpoint.@Nullable Entry slot) {
 
-  /// Leaves out the slot of a loaded log if that slot may be from an earlier log with the same
-  /// name, as in an older copy of `summaries`. A log that returns begins again with generation 0,
-  /// so such a slot would pass for the newest source. But journal floors only rise within a
-  /// directory: a slot that is newer than `facts` has the higher floor.
+  /// Ignores the slot of a loaded log if that slot may be from an earlier log with the same name,
+  /// as in an older copy of `summaries`. A log that is created again starts at generation 0, so the
+  /// old slot could have the highest generation and pass for the newest source. The journal floor
+  /// tells the two apart, since floors only rise within a directory: a slot that really is newer
+  /// than `facts` also has the higher floor.
   static LogSources of(
       LogMetadata.@Nullable Stored facts,
       Checkpoint.@Nullable Entry checkpoint,
@@ -57,7 +58,7 @@ record LogSources(
     return facts == null || areFactsOlder() ? null : facts.facts();
   }
 
-  /// The newest entry of the highest generation. Its start offset and its durable end are true,
+  /// The newest entry of the highest generation. Its start offset and its durable end are valid,
   /// even if its recovery point no longer counts.
   Checkpoint.@Nullable Entry newestEntry() {
     return newer(
@@ -75,8 +76,8 @@ record LogSources(
     return entry != null && hasHighestGeneration(entry) && !isBeforeCut(entry);
   }
 
-  /// Everything before this point is synced and indexed, so it needs no replay and no scan. Null if
-  /// no source is left.
+  /// The recovery point. Everything before this point is synced and indexed, so it needs no replay
+  /// and no scan. Null if no source is left.
   @Nullable RecoveryPoint point() {
     if (currentEntry() instanceof Checkpoint.Entry entry) {
       return entry.point();
@@ -84,8 +85,8 @@ record LogSources(
     return currentFacts() instanceof LogMetadata current ? current.cut() : null;
   }
 
-  /// The journal's earlier groups were written before the log's last truncation, or for an earlier
-  /// log with the same name.
+  /// The first journal group that applies to this log. Earlier groups were written before the log's
+  /// last truncation, or for an earlier log with the same name.
   long journalFloor() {
     return currentFacts() instanceof LogMetadata current ? current.journalFloor() : 0;
   }
@@ -121,7 +122,8 @@ record LogSources(
     return slot != null && (checkpoint == null || isAhead(slot, checkpoint));
   }
 
-  /// Within a generation all four values only rise, so one that is higher shows the later entry.
+  /// Whether `entry` was written after `other`. Within a generation, the four compared values only
+  /// rise, so any higher value identifies the later entry.
   private static boolean isAhead(Checkpoint.Entry entry, Checkpoint.Entry other) {
     return entry.startOffset() > other.startOffset()
         || entry.durableEnd() > other.durableEnd()

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// logs. For use inside a disk task.
 record OutdatedSlots(Folder folder) {
 
-  /// The numbers of the slots whose cell has a newer copy.
+  /// The numbers of the slots that are older than the copy of the slot in their cell.
   List<Integer> behindTheirCells(List<@Nullable Slot> slots) throws IOException {
     List<Integer> all = IntStream.range(0, slots.size()).boxed().toList();
     List<Integer> behind = new ArrayList<>();

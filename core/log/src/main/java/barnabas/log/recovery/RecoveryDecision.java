@@ -41,13 +41,15 @@ final class RecoveryDecision {
         repairs(evidence, facts, point, segments));
   }
 
-  /// The stored metadata, or a guess that serves no record which is known to be deleted.
+  /// The stored metadata, or a guess if `facts` is unusable. Neither exposes a record that is known
+  /// to be deleted.
   private static LogMetadata facts(LogEvidence evidence) {
     LogMetadata stored = evidence.sources().currentFacts();
     Checkpoint.Entry newest = evidence.sources().newestEntry();
     NavigableSet<Long> segments = evidence.files().segments();
     if (stored != null) {
-      // A copy from before a deletion of records has the same generation, and an earlier start.
+      // `facts` may be an older copy from before a deletion of records. Such a copy has the same
+      // generation as the entry, but a lower start offset.
       return newest != null && newest.startOffset() > stored.startOffset()
           ? stored.withStartOffset(newest.startOffset()).withDeletedProducers(true)
           : stored;
@@ -61,8 +63,8 @@ final class RecoveryDecision {
     return guess.withDeletedProducers(guess.startOffset() > 0);
   }
 
-  /// Whether the entry that would say how far the log was acknowledged may be lost. After a crash,
-  /// the journal says that too, for each log that it has frames of.
+  /// Whether the log's acknowledged end is unknown, because the entry that stored it may be lost.
+  /// After a crash, the journal's frames also give that end, if the journal has frames of this log.
   private static boolean isEndUnknown(LogEvidence evidence) {
     boolean entryLost =
         evidence.checkpoint() == State.DAMAGED
@@ -84,8 +86,8 @@ final class RecoveryDecision {
         : end;
   }
 
-  /// All segments except those that an interrupted deletion has left: the ones that end before the
-  /// start offset, and those of the log before it was emptied.
+  /// All segments except the leftovers of an interrupted deletion. A leftover is a segment that
+  /// ends before the start offset, or that dates from before the log was emptied.
   private static NavigableSet<Long> keptSegments(
       LogEvidence evidence, LogMetadata facts, boolean endUnknown) {
     long start = facts.startOffset();
@@ -98,20 +100,22 @@ final class RecoveryDecision {
   }
 
   /// Whether an emptied log has got its new first segment, which is created after the old ones are
-  /// deleted. Segments after the start offset then have new records; before, they have old ones.
+  /// deleted. If so, the segments after the start offset have new records. If not, those segments
+  /// are leftovers with old records.
   ///
   /// That first segment may itself be lost. Records that were acknowledged after the start offset
   /// show that it existed. If the acknowledged end is unknown, the segments stay unless the marker
-  /// shows that their deletion has begun. A clean stop shows nothing: it does not wait for a
-  /// deletion that a full disk has refused.
+  /// shows that their deletion has begun. A clean stop does not prove that the deletion has ended,
+  /// since a stop does not wait for a deletion that a full disk has refused.
   private static boolean hasBegunAgain(LogEvidence evidence, long start, boolean endUnknown) {
     return evidence.files().segments().contains(start)
         || evidence.journal().durableEnd() > start
         || (endUnknown && !evidence.files().hasRestartMarker());
   }
 
-  /// If the batches from the recovery point to the first segment are deleted, then the state at
-  /// that point is outdated: a transaction may be open in it whose marker was among those batches.
+  /// Chooses the source of the producer state. If the batches between the recovery point and the
+  /// first segment are deleted, the state at that point is outdated. For example, it may show a
+  /// transaction as open although the marker was among the deleted batches.
   private static Producers producers(
       Checkpoint.@Nullable Entry entry, NavigableSet<Long> segments) {
     if (entry == null || segments.isEmpty() || segments.first() > entry.point().offset()) {
@@ -120,9 +124,9 @@ final class RecoveryDecision {
     return entry.hasProducers() ? Producers.SNAPSHOT : Producers.NONE;
   }
 
-  /// A crash may end this list anywhere, and the next start decides again. So whatever justifies a
-  /// deletion becomes durable first: `facts` before the segments, and the deletion of the segments
-  /// before that of the marker.
+  /// Lists the repairs in their order. A crash may come after any repair, and the next start
+  /// decides again. So whatever justifies a deletion becomes durable first: `facts` before the
+  /// segments, and the deletion of the segments before the deletion of the marker.
   private static List<Repair> repairs(
       LogEvidence evidence, LogMetadata facts, RecoveryPoint point, NavigableSet<Long> kept) {
     LogListing files = evidence.files();
@@ -171,7 +175,8 @@ final class RecoveryDecision {
         : 0;
   }
 
-  /// Whether both copies in the file have what the log continues with.
+  /// Whether both copies in the file `facts` are valid, and have the start offset that the log will
+  /// use.
   private static boolean areFactsIntact(LogEvidence evidence, LogMetadata facts) {
     return evidence.facts() == State.VALID
         && evidence.sources().facts() instanceof LogMetadata.Stored stored
@@ -179,15 +184,17 @@ final class RecoveryDecision {
         && stored.facts().startOffset() == facts.startOffset();
   }
 
-  /// After a failed sync, a file shows content that is not on the disk. So after a crash, `facts`
-  /// counts as durable only if an entry has the same values, since entries are written later.
+  /// After a failed sync, a read may return content that is not on the disk. So after a crash,
+  /// `facts` counts as durable only if an entry has the same values, since entries are written
+  /// later.
   private static boolean areFactsDurable(LogEvidence evidence, LogMetadata facts) {
     return evidence.directory().cleanStop()
         || (evidence.sources().newestEntry() instanceof Checkpoint.Entry newest
             && newest.agreesWith(facts));
   }
 
-  /// Whether a crash has followed a truncation before any entry was written.
+  /// Whether the last truncation may not be durable: the broker crashed after the truncation, and
+  /// before any entry was written.
   private static boolean isCutInDoubt(LogEvidence evidence, LogMetadata facts) {
     return !evidence.directory().cleanStop()
         && facts.generation() > 0

@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
 /// The plan for one log: the result of [RecoveryDecision], which [LogRecovery] applies.
 ///
 /// @param facts the metadata with which the log continues, including its start offset
-/// @param factsGuessed whether the file was unusable, so that the metadata is taken from an entry
-///   or from the segments' names. That is logged as an error
+/// @param factsGuessed whether the file `facts` was unusable, so that the metadata is taken from an
+///   entry or from the segments' names. That is logged as an error
 /// @param entry the entry that the recovery point comes from; null if the point is the cut
 /// @param point the segments are trusted up to here, and scanned from here on
 /// @param acknowledgedEnd producers may have got an answer for each offset before it. The log never
 ///   ends earlier: records that are missing there are reported as damage
-/// @param endUnknown whether the source of the acknowledged end is lost. Invalid bytes before any
-///   valid batch then count as damage. Otherwise the log ends at the first invalid bytes after the
-///   acknowledged end, which a crash has left
+/// @param endUnknown whether the source of the acknowledged end is lost. Invalid bytes then count
+///   as damage whenever a valid batch follows them. Otherwise the log ends at the first invalid
+///   bytes after the acknowledged end, which a crash has left
 /// @param segments the base offsets of the segments that the repairs leave
-/// @param repairs in their order
+/// @param repairs the repairs, in the order in which they are made
 record RecoveryPlan(
     LogMetadata facts,
     boolean factsGuessed,
@@ -37,7 +37,8 @@ record RecoveryPlan(
   enum Producers {
     /// The entry says that the log had no producers there.
     NONE,
-    /// The snapshot that the entry names. If it is damaged, as for [#REPLAY].
+    /// The snapshot that the entry names. If that snapshot is damaged, recovery falls back to
+    /// [#REPLAY].
     SNAPSHOT,
     /// The newest readable snapshot and the batches after it, or else `deleted-producers` and all
     /// batches.
@@ -51,8 +52,8 @@ record RecoveryPlan(
 
   enum Action {
     /// Writes `facts` again as it is, since a crash may have followed a failed sync. This is always
-    /// the first repair. Each log that is newer than the checkpoint needs it, so
-    /// [DirectoryRecovery] makes it for many logs with the same syncs.
+    /// the first repair. Each log that is newer than the checkpoint needs this repair, so
+    /// [DirectoryRecovery] makes it for many logs at once, with shared syncs.
     CONFIRM_FACTS,
     /// Deletes a file whose writing was interrupted.
     DELETE_UNFINISHED,
@@ -77,7 +78,8 @@ record RecoveryPlan(
     return !repairs.isEmpty() && repairs.getFirst().action == Action.CONFIRM_FACTS;
   }
 
-  /// The loss that the names alone show: the log's first segments are gone. Null if they are not.
+  /// The offsets that are lost because the log's first segments are missing, which the file names
+  /// alone show. Null if no segment is missing at the start.
   @Nullable Damage missingStart() {
     long first = segments.isEmpty() ? acknowledgedEnd : segments.first();
     return first > facts.startOffset()

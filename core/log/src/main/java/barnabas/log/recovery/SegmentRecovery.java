@@ -35,10 +35,11 @@ import org.slf4j.event.Level;
 /// [LogRecovery].
 ///
 /// Invalid bytes mean one of two things, and the plan's acknowledged end tells them apart. After
-/// that offset they are a write that a crash has interrupted, and are cut off. Before it they are
-/// damage: they stay, are reported, and their offsets are never assigned again. For example, with
-/// the acknowledged end 100, a log whose valid batches end at 120 ends there. One whose valid
-/// batches end at 80 reports 80 to 99 as damaged, and continues at 100 in a new segment.
+/// that offset, invalid bytes are a write that a crash has interrupted, and are cut off. Before
+/// that offset, they are damage: they stay, are reported, and their offsets are never assigned
+/// again. For example, with the acknowledged end 100, a log whose valid batches end at 120 ends
+/// there. A log whose valid batches end at 80 reports 80 to 99 as damaged, and continues at 100 in
+/// a new segment.
 final class SegmentRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
   private static final String MISSING = "the bytes are missing";
@@ -58,7 +59,7 @@ final class SegmentRecovery {
   /// Up to this offset, the scan searches for valid batches after invalid bytes.
   private final long searchEnd;
 
-  /// The end of a log whose files need no further sync; -1 if they may.
+  /// The log's end offset if its files are known to be synced; otherwise -1.
   private long syncedOffset = -1;
 
   /// Whether a file was deleted that must not reappear after a crash.
@@ -74,7 +75,8 @@ final class SegmentRecovery {
     this.searchEnd = plan.endUnknown() ? Long.MAX_VALUE : plan.acknowledgedEnd();
   }
 
-  /// Spares the segment that ends exactly at this offset its rewrite and its sync.
+  /// Notes that the log is synced up to an offset. The scan then neither rewrites nor syncs a
+  /// segment that ends exactly there.
   void isSyncedUpTo(long offset) {
     syncedOffset = offset;
   }
@@ -86,7 +88,7 @@ final class SegmentRecovery {
     noteDeletion();
   }
 
-  /// Has [#scan] sync the log's folder.
+  /// Notes that a file was deleted, so that [#scan] syncs the log's folder.
   void noteDeletion() {
     deleted = true;
   }
@@ -218,14 +220,15 @@ final class SegmentRecovery {
       LOG.atLevel(complete ? Level.DEBUG : Level.WARN)
           .log("log {}: truncating {} at position {}", log, file.path(), retained);
     }
-    // Even at the same size: an earlier recovery may have failed to sync its truncation.
+    // The file is resized even if its size stays the same, since an earlier recovery may have
+    // failed to sync its truncation.
     if (retained < size || complete) {
       file.resize(retained);
     }
   }
 
-  /// The end of the offsets that producers may know: the acknowledged ones, and those of the
-  /// journal's damaged frames after the last valid batch.
+  /// The end of the offsets that producers may have been told. These are the acknowledged offsets,
+  /// and the offsets in damaged journal frames that follow the last valid batch.
   private long assignedEnd(List<DamagedFrame> damagedFrames) {
     long assigned = plan.acknowledgedEnd();
     long end = Math.max(assigned, extents.isEmpty() ? 0 : extents.getLast().nextOffset());

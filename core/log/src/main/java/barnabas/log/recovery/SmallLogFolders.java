@@ -33,7 +33,7 @@ final class SmallLogFolders implements ReadOnlyView {
     this.stored = stored;
   }
 
-  /// Null if the log has none.
+  /// The log's slot in `summaries`; null if the log has no slot.
   @Nullable Slot slotOf(LogId log) throws IOException {
     return found().get(log.folderName()) instanceof Found each ? each.slot : null;
   }
@@ -159,7 +159,7 @@ final class SmallLogFolders implements ReadOnlyView {
     throw ReadOnlyView.refused(path);
   }
 
-  /// @param copied whether the slot is damaged, and this is the copy in its cell
+  /// @param copied whether the slot is damaged, so that `slot` is the copy from the log's cell
   private record Found(int number, Slot slot, boolean copied) {
     List<String> paths() {
       return List.of(LogFiles.segment(slot.log(), 0), LogMetadata.path(slot.log()));

@@ -32,7 +32,8 @@ final class SummaryRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(SummaryRecovery.class);
   private static final int LOGS_AT_ONCE = 2_048;
 
-  /// So many of the logs without a cell get a folder at once, and are then reported as damaged.
+  /// The most logs with a missing cell that get a folder, and are reported as damaged, during the
+  /// start. Any further logs are found at their next use or scrub.
   private static final int CHECKED_MAX = 100;
 
   private final Folder folder;
@@ -154,7 +155,8 @@ final class SummaryRecovery {
               && !recovered.contains(copy.log())
               && numbers.putIfAbsent(copy.log(), number) == null;
       if (copy != null && counts && copy.summary().sizeBytes() > 0) {
-        // The cell may not be synced, so it is checked and written again before its slot.
+        // The cell may not be synced, so the cell is checked and written again before its slot is
+        // written.
         slots.set(number, copy);
         frames.put(number, new ArrayList<>(0));
       } else {
@@ -287,8 +289,9 @@ final class SummaryRecovery {
     changes.add(new Change(number, slot, batches, false));
   }
 
-  /// Each of these slots and cells has its disk space, unless it is beyond the end of its file.
-  /// There it is free anyway, or that of an empty log whose creation was not completed.
+  /// Writes the changed slots and cells. A full disk can refuse only a write beyond the end of a
+  /// file. Such a slot is either free or belongs to an empty log whose creation was not completed,
+  /// so the slot is dropped. Any other refusal fails the recovery.
   private void store() throws IOException {
     for (int refused : SummaryFile.write(folder, changes)) {
       Slot slot = slots.set(refused, null);

@@ -19,9 +19,9 @@
 /// finish   DirectoryRecovery   writes the checkpoint, and only then resets the journal
 /// ```
 ///
-/// A crash may interrupt any step, and the next start begins again with reading. A file may show
-/// bytes whose sync has failed, so after a crash they are written and synced again before they are
-/// served.
+/// A crash may interrupt any step, and the next start begins again with reading. A read may return
+/// bytes whose sync has failed, and which are not on the disk. So after a crash, the scanned bytes
+/// are written and synced again before they are served.
 ///
 /// Start with [barnabas.log.recovery.RecoveryDecision]. The table that it yields is in
 /// docs/format/log.md, and [barnabas.log.recovery.LogSources] says which stored position counts.

@@ -58,7 +58,8 @@ public final class HostFolder implements Folder {
   /// A sync of the file system also waits for what other programs have written.
   private static final int FILE_SYSTEM_SYNC_MIN = 256;
 
-  /// The threads of [#map]. Fewer items than this don't repay the start of threads.
+  /// The number of threads that [#map] uses. With fewer items than this, starting threads does not
+  /// pay off, so the calling thread runs all steps.
   private static final int STEPS_AT_ONCE_MAX = 16;
 
   private final Semaphore syncPermits = new Semaphore(SYNCS_AT_ONCE_MAX);
@@ -86,8 +87,8 @@ public final class HostFolder implements Folder {
   }
 
   /// Some file systems (tmpfs, some network ones) lack O_DIRECT, and some need larger sectors. A
-  /// test read detects both. Java's block size comes from the mount table, and is unavailable in a
-  /// chroot.
+  /// test read detects both cases. Asking Java for the block size would not do: Java looks it up in
+  /// the mount table, which is unavailable in a chroot.
   private FileChannel openPastCache(Path file) throws IOException {
     try {
       FileChannel direct = FileChannel.open(file, DURABLE_DIRECT);
@@ -197,7 +198,8 @@ public final class HostFolder implements Folder {
     if (count < SYNCS_AT_ONCE_MIN) {
       Folder.super.syncAll(files, folders);
     } else if (count >= FILE_SYSTEM_SYNC_MIN && means.syncFileSystem(root)) {
-      // Flushes the device's cache, after the last sectors that ext4 writes.
+      // The last sectors that ext4 writes may still be in the device's cache. This sync flushes
+      // that cache.
       syncFolder(root);
     } else {
       inParallel(files, path -> Folder.super.syncAll(List.of(path), List.of()));

@@ -17,7 +17,8 @@ import java.util.SortedMap;
 record TopicScan(BlockingAdmin admin) {
   private static final int FETCH_BYTES = 1 << 20;
 
-  /// In the console, the heap is the broker's.
+  /// The limit on a record's size. It depends on the heap, because in the console a scan shares the
+  /// broker's heap.
   private static final int RECORD_BYTES_MAX = Math.clamp(ProcessHeap.BYTES / 16, 8 << 20, 16 << 20);
 
   /// Receives records, which are valid until it returns.

@@ -54,8 +54,8 @@ public final class ToolFailure extends RuntimeException {
     return exitCode;
   }
 
-  /// The line alone. Summaries of causes, and the messages of exceptions that wrap this one, are
-  /// built from this text and shown to users, to whom the class's name says nothing.
+  /// Returns only the message, without the class's name, which means nothing to users. Users see
+  /// this text in summaries of causes, and in the messages of exceptions that wrap this exception.
   @Override
   @SuppressWarnings("OverrideThrowableToString")
   public String toString() {

@@ -14,9 +14,10 @@ import java.util.UUID;
 /// @param persistent whether it writes to a topic, or else returns rows to its client
 /// @param starts the start positions if it has no checkpoint, in the form of
 ///   [QueryReader#positions]
-/// @param upstream the waits for the queries that write its inputs, in dependency order
-/// @param serial whether it must run with the parallelism 1, since a join depends on the order of
-///   its results
+/// @param upstream what the job waits for before it reads topics that other queries write, in
+///   dependency order
+/// @param serial whether the job must run with parallelism 1, because a join reads the job's
+///   results and depends on their order
 public record Job(
     String id,
     List<String> statements,

@@ -6,8 +6,8 @@ import java.util.List;
 /// A condition that a [Job] waits for before it reads a topic that another query writes.
 ///
 /// A join that reads ahead of the writers of its inputs misses the matches that are still in
-/// flight. So such a job waits for each writer, and a job that needs less waits only for the
-/// topic's open transactions.
+/// flight. So a job with a join waits for each writer. For some other jobs it is enough to wait for
+/// the topic's open transactions.
 ///
 /// The catalogue and the signals to Flink's process hold a wait as text: `ID TOPIC`, or `TOPIC`.
 /// Neither an id nor a topic can contain a space. Only this type reads and writes that text.

@@ -39,7 +39,7 @@ public record Upstream(List<String> queries, Set<String> merged, Set<String> tab
       Map<TopicPartition, Long> readable,
       Map<TopicPartition, Long> written) {}
 
-  /// @param waits as [Job#upstream] has them
+  /// @param waits the job's waits; see [Job#upstream]
   public static Upstream of(List<Wait> waits) {
     return new Upstream(
         waits.stream()

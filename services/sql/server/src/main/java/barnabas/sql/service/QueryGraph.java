@@ -75,7 +75,8 @@ record QueryGraph(List<QueryEntry> queries) {
             .anyMatch(wait -> isForExistingQuery(wait) && !needed.contains(wait));
   }
 
-  /// A job waits by the id alone, and a new query may have the id of a terminated one.
+  /// Whether a wait names an existing query. Only the id is compared, not the topic: a job waits by
+  /// id alone, and a new query may have the id of a terminated query.
   private boolean isForExistingQuery(Wait wait) {
     return wait instanceof Wait.ForQuery awaited
         && queries.stream().anyMatch(each -> each.job().id().equals(awaited.id()));

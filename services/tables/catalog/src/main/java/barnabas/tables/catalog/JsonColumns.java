@@ -6,8 +6,9 @@ import barnabas.admin.text.ToolFailure;
 ///
 /// Only the writer can parse the value, so a command learns of a refusal from the [TableStatus],
 /// and then restores the earlier configs. The stored status has no field for the kind of a failure:
-/// a refusal is a reason that begins with the config's name. Both sides use this class, so that new
-/// wording in the writer can't leave a topic with columns that never work.
+/// a refusal is recognized by a reason that begins with the config's name. The writer and the
+/// command both use this class. Otherwise a reworded message could go unrecognized, and the topic
+/// would keep columns that never work.
 public final class JsonColumns {
   public static final String CONFIG = "iceberg.json.columns";
 

@@ -109,8 +109,8 @@ public record TableStatus(
         topic, other, why, "", node, configHash, contents, null, null, recoveries);
   }
 
-  /// The status for a user without READ on the topic. The comparison keeps its token, so that a
-  /// command that waits for it ends.
+  /// The status for a user without READ on the topic. The result of a verification is hidden but
+  /// its token stays, so that a command that waits for this verification still ends.
   public TableStatus withoutRecords() {
     Verification hidden =
         verification == null

@@ -3,11 +3,12 @@ package barnabas.tables.writer;
 import barnabas.wire.OwnTimestamps;
 import java.time.Duration;
 
-/// The time in which a table without rows catches up with its topic, for
-/// [OwnTimestamps#outrunsPurges].
+/// Times a table's first load, in which a table without rows catches up with its topic.
+/// [OwnTimestamps#outrunsPurges] needs that duration.
 ///
-/// That rule holds only while the writer sees each value of `delete.retention.ms`, so nothing of it
-/// is stored. Owned by the thread of its table's current round.
+/// That check is valid only if the writer has seen every value of `delete.retention.ms` since the
+/// load began. A writer that is down could miss a value, so this state is kept only in memory.
+/// Owned by the thread of its table's current round.
 final class FirstLoad {
   private long beganNanos;
 
