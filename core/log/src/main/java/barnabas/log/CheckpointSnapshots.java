@@ -48,10 +48,11 @@ public final class CheckpointSnapshots {
     return checkpointed;
   }
 
-  /// The next checkpoint entry of a replicated log, with its committed offset.
-  public Checkpoint.Entry withCommitted() {
-    return checkpointed.withCommittedOffset(
-        Math.min(state.offsets().committed(), checkpointed.durableEnd()));
+  /// The next checkpoint entry of a replicated log, with the offsets that only replication needs.
+  public Checkpoint.Entry replicatedEntry() {
+    return checkpointed
+        .withCommittedOffset(Math.min(state.offsets().committed(), checkpointed.durableEnd()))
+        .withPurgedOffset(state.purgedOffset());
   }
 
   /// A recent offset, at most `limit`, at which the producer state was empty.

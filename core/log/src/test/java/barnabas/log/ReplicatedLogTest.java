@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.log.directory.LogWorld;
 import barnabas.log.file.Damage;
 import barnabas.log.file.LogFiles;
+import barnabas.log.file.PurgedFile;
 import barnabas.log.repair.Donor;
 import barnabas.log.repair.LogRepair;
 import barnabas.record.BatchBuilder;
@@ -57,6 +58,29 @@ final class ReplicatedLogTest {
         .extracting(Segment::baseOffset)
         .containsExactly(0L, 2L, 3L);
     assertThat(w.records(0, 1)).hasSize(4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void thePurgedOffsetSurvivesTheLossOrAnOlderCopyOfItsFile(boolean lost) throws IOException {
+    String file = LogWorld.LOG.folderName() + "/" + PurgedFile.NAME;
+    w.appendSynced("a", "b", "c");
+    w.onLoop(() -> w.log.notePurged(1));
+    w.checkpoint();
+    var older = w.medium().image();
+    w.onLoop(() -> w.log.notePurged(2));
+    w.checkpoint();
+    w.node.kill();
+    if (lost) {
+      w.medium().lose(file);
+    } else {
+      w.medium().revert(file, older);
+    }
+
+    w.restart();
+
+    assertThat(w.log.purgedOffset()).isEqualTo(2);
+    assertThat(w.<Long>onDisk(folder -> PurgedFile.read(folder, LogWorld.LOG, 0))).isEqualTo(2);
   }
 
   @Test

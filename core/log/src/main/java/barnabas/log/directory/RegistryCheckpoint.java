@@ -70,7 +70,7 @@ final class RegistryCheckpoint {
     Map<LogId, Checkpoint.Entry> entries = new TreeMap<>();
     for (PartitionLog log : registry.logs()) {
       if (log.isReplicated()) {
-        entries.put(log.id(), log.segmented().snapshots().withCommitted());
+        entries.put(log.id(), log.segmented().snapshots().replicatedEntry());
       } else if (taken.contains(log.id())) {
         entries.put(log.id(), log.segmented().snapshots().checkpointed());
       }

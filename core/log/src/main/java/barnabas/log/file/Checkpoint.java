@@ -42,7 +42,7 @@ public final class Checkpoint {
   /// @param committedOffset an earlier high watermark; 0 for an unreplicated log
   /// @param lastEpoch a leader epoch that the file `epochs` has, unless it is an older copy; or
   ///   [EpochHistory#NONE]
-  /// @param tags tagged fields written by a later release
+  /// @param tags the [#purgedOffset], and tagged fields written by a later release
   public record Entry(
       int generation,
       long startOffset,
@@ -53,6 +53,7 @@ public final class Checkpoint {
       int lastEpoch,
       List<UnknownTag> tags) {
     private static final int LAST_EPOCH_TAG = 0;
+    private static final int PURGED_OFFSET_TAG = 1;
 
     public Entry(int generation, long startOffset, RecoveryPoint point, boolean hasProducers) {
       this(
@@ -108,6 +109,20 @@ public final class Checkpoint {
           committedOffset,
           lastEpoch,
           others);
+    }
+
+    /// An earlier content of the log's [PurgedFile]; 0 if there was none. Without this second
+    /// source, a log that has lost that file would look as if it still had all its tombstones.
+    public long purgedOffset() {
+      return Tags.find(tags, PURGED_OFFSET_TAG) instanceof Reader offset ? offset.int64() : 0;
+    }
+
+    public Entry withPurgedOffset(long offset) {
+      return offset == purgedOffset()
+          ? this
+          : withTags(
+              Tags.with(
+                  tags, PURGED_OFFSET_TAG, ByteBuffer.allocate(Long.BYTES).putLong(0, offset)));
     }
 
     /// A copy with an expired generation, which recovery ignores.

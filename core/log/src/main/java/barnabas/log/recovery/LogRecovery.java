@@ -134,11 +134,28 @@ public final class LogRecovery {
         facts,
         segments.extents(),
         end.offset(),
-        nextEntry(end, epochs, producers).withStartOffset(facts.startOffset()),
+        nextEntry(end, epochs, producers)
+            .withStartOffset(facts.startOffset())
+            .withPurgedOffset(plan.purgedOffset()),
         epochs,
         producers,
         damages,
-        evidence.files().hasPurgedFile() ? PurgedFile.read(folder, log, end.offset()) : 0);
+        purgedOffset(end.offset()));
+  }
+
+  /// Replaces a file that is missing, or is an older copy. If the file is damaged, any tombstone up
+  /// to the log's end may be gone.
+  private long purgedOffset(long endOffset) throws IOException {
+    long stored = evidence.files().hasPurgedFile() ? PurgedFile.read(folder, log, endOffset) : 0;
+    if (stored < plan.purgedOffset()) {
+      try {
+        PurgedFile.raise(folder, log, plan.purgedOffset());
+      } catch (IOException cause) {
+        // The next checkpoint entry has the offset again.
+        LogTasks.full(cause);
+      }
+    }
+    return Math.max(stored, plan.purgedOffset());
   }
 
   private void apply(Repair repair) throws IOException {

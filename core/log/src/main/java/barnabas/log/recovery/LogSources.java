@@ -91,6 +91,13 @@ record LogSources(
     return currentFacts() instanceof LogMetadata current ? current.journalFloor() : 0;
   }
 
+  /// The highest purged offset in an entry. It never falls, not even with a truncation, so entries
+  /// of all generations count.
+  long purgedOffset() {
+    return Math.max(
+        checkpoint == null ? 0 : checkpoint.purgedOffset(), slot == null ? 0 : slot.purgedOffset());
+  }
+
   private boolean areFactsOlder() {
     return facts != null && facts.facts().generation() < highestGeneration();
   }

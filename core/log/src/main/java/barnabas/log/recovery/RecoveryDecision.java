@@ -37,6 +37,7 @@ final class RecoveryDecision {
         acknowledgedEnd(evidence, facts, point, segments),
         endUnknown,
         producers(entry, segments),
+        evidence.sources().purgedOffset(),
         segments,
         repairs(evidence, facts, point, segments));
   }

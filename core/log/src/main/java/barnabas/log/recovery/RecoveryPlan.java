@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param endUnknown whether the source of the acknowledged end is lost. Invalid bytes then count
 ///   as damage whenever a valid batch follows them. Otherwise the log ends at the first invalid
 ///   bytes after the acknowledged end, which a crash has left
+/// @param purgedOffset the file `purged` has had at least this offset
 /// @param segments the base offsets of the segments that the repairs leave
 /// @param repairs the repairs, in the order in which they are made
 record RecoveryPlan(
@@ -30,6 +31,7 @@ record RecoveryPlan(
     long acknowledgedEnd,
     boolean endUnknown,
     Producers producers,
+    long purgedOffset,
     NavigableSet<Long> segments,
     List<Repair> repairs) {
 
