@@ -1,10 +1,10 @@
 package barnabas.log.producer;
 
-import barnabas.log.file.Tags;
 import barnabas.log.file.ChecksummedFile;
 import barnabas.log.file.Damage;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.Tags;
 import barnabas.wire.Reader;
 import barnabas.wire.UnknownTag;
 import barnabas.wire.Writer;

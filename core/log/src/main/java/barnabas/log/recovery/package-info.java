@@ -2,8 +2,8 @@
 ///
 /// Any file may be behind the others, damaged, missing or an older copy. Recovery must still keep
 /// three rules. An acknowledged record is served or reported as damaged, but never cut off
-/// silently. No offset is assigned twice. A record does not return once its deletion or
-/// truncation is complete.
+/// silently. No offset is assigned twice. A record does not return once its deletion or truncation
+/// is complete.
 ///
 /// ```
 /// read     DirectoryEvidence   clean-shutdown, checkpoint, summaries, each log's facts
