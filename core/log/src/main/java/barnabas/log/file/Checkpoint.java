@@ -41,7 +41,9 @@ public final class Checkpoint {
   /// @param committedOffset an earlier high watermark; 0 for an unreplicated log
   /// @param lastEpoch a leader epoch that the file `epochs` has, unless it is an older copy; or
   ///   [EpochHistory#NONE]
-  /// @param tags the [#purgedOffset], and tagged fields written by a later release
+  /// @param purgedOffset an earlier content of the log's [PurgedFile], or 0. Without this second
+  ///   source, a log that has lost that file would look as if it still had all its tombstones
+  /// @param tags tagged fields written by a later release
   public record Entry(
       int generation,
       long startOffset,
@@ -50,6 +52,7 @@ public final class Checkpoint {
       boolean hasProducers,
       long committedOffset,
       int lastEpoch,
+      long purgedOffset,
       List<UnknownTag> tags) {
     private static final int LAST_EPOCH_TAG = 0;
     private static final int PURGED_OFFSET_TAG = 1;
@@ -63,6 +66,7 @@ public final class Checkpoint {
           hasProducers,
           0,
           EpochHistory.NONE,
+          0,
           List.of());
     }
 
@@ -75,27 +79,60 @@ public final class Checkpoint {
           producersThere,
           committedOffset,
           lastEpoch,
+          purgedOffset,
           tags);
     }
 
     public Entry withDurableEnd(long offset) {
       return new Entry(
-          generation, startOffset, point, offset, hasProducers, committedOffset, lastEpoch, tags);
+          generation,
+          startOffset,
+          point,
+          offset,
+          hasProducers,
+          committedOffset,
+          lastEpoch,
+          purgedOffset,
+          tags);
     }
 
     public Entry withStartOffset(long offset) {
       return new Entry(
-          generation, offset, point, durableEnd, hasProducers, committedOffset, lastEpoch, tags);
+          generation,
+          offset,
+          point,
+          durableEnd,
+          hasProducers,
+          committedOffset,
+          lastEpoch,
+          purgedOffset,
+          tags);
     }
 
     public Entry withCommittedOffset(long offset) {
       return new Entry(
-          generation, startOffset, point, durableEnd, hasProducers, offset, lastEpoch, tags);
+          generation,
+          startOffset,
+          point,
+          durableEnd,
+          hasProducers,
+          offset,
+          lastEpoch,
+          purgedOffset,
+          tags);
     }
 
     public Entry withLastEpoch(int epoch) {
       return new Entry(
-          generation, startOffset, point, durableEnd, hasProducers, committedOffset, epoch, tags);
+          generation,
+          startOffset,
+          point,
+          durableEnd,
+          hasProducers,
+          committedOffset,
+          epoch,
+          purgedOffset,
+          tags);
     }
 
     public Entry withTags(List<UnknownTag> others) {
@@ -107,21 +144,21 @@ public final class Checkpoint {
           hasProducers,
           committedOffset,
           lastEpoch,
+          purgedOffset,
           others);
     }
 
-    /// An earlier content of the log's [PurgedFile]; 0 if there was none. Without this second
-    /// source, a log that has lost that file would look as if it still had all its tombstones.
-    public long purgedOffset() {
-      return Tags.find(tags, PURGED_OFFSET_TAG) instanceof Reader offset ? offset.int64() : 0;
-    }
-
     public Entry withPurgedOffset(long offset) {
-      return offset == purgedOffset()
-          ? this
-          : withTags(
-              Tags.with(
-                  tags, PURGED_OFFSET_TAG, ByteBuffer.allocate(Long.BYTES).putLong(0, offset)));
+      return new Entry(
+          generation,
+          startOffset,
+          point,
+          durableEnd,
+          hasProducers,
+          committedOffset,
+          lastEpoch,
+          offset,
+          tags);
     }
 
     /// A copy with an expired generation, which recovery ignores.
@@ -134,6 +171,7 @@ public final class Checkpoint {
           hasProducers,
           committedOffset,
           lastEpoch,
+          purgedOffset,
           tags);
     }
 
@@ -151,6 +189,7 @@ public final class Checkpoint {
           && hasProducers == entry.hasProducers
           && committedOffset == entry.committedOffset
           && lastEpoch == entry.lastEpoch
+          && purgedOffset == entry.purgedOffset
           && point.equals(entry.point)
           && tags.equals(entry.tags);
     }
@@ -161,19 +200,23 @@ public final class Checkpoint {
     }
 
     static Entry read(int version, Reader in) {
-      var entry =
-          new Entry(
-              in.int32(),
-              in.int64(),
-              RecoveryPoint.read(in),
-              in.int64(),
-              in.bool(),
-              version >= COMMITTED_SINCE ? in.int64() : 0,
-              EpochHistory.NONE,
-              ChecksummedFile.tags(version, in));
-      return Tags.find(entry.tags, LAST_EPOCH_TAG) instanceof Reader epoch
-          ? entry.withLastEpoch(epoch.int32()).withTags(Tags.without(entry.tags, LAST_EPOCH_TAG))
-          : entry;
+      int generation = in.int32();
+      long startOffset = in.int64();
+      RecoveryPoint point = RecoveryPoint.read(in);
+      long durableEnd = in.int64();
+      boolean hasProducers = in.bool();
+      long committedOffset = version >= COMMITTED_SINCE ? in.int64() : 0;
+      List<UnknownTag> tags = ChecksummedFile.tags(version, in);
+      return new Entry(
+          generation,
+          startOffset,
+          point,
+          durableEnd,
+          hasProducers,
+          committedOffset,
+          Tags.find(tags, LAST_EPOCH_TAG) instanceof Reader tag ? tag.int32() : EpochHistory.NONE,
+          Tags.find(tags, PURGED_OFFSET_TAG) instanceof Reader tag ? tag.int64() : 0,
+          Tags.without(Tags.without(tags, LAST_EPOCH_TAG), PURGED_OFFSET_TAG));
     }
 
     void write(int version, Writer out) {
@@ -185,11 +228,14 @@ public final class Checkpoint {
       if (version >= COMMITTED_SINCE) {
         out.int64(committedOffset);
       }
-      ByteBuffer epoch = ByteBuffer.allocate(Integer.BYTES).putInt(0, lastEpoch);
-      ChecksummedFile.tags(
-          version,
-          out,
-          lastEpoch == EpochHistory.NONE ? tags : Tags.with(tags, LAST_EPOCH_TAG, epoch));
+      List<UnknownTag> all = tags;
+      if (lastEpoch != EpochHistory.NONE) {
+        all = Tags.with(all, LAST_EPOCH_TAG, ByteBuffer.allocate(4).putInt(0, lastEpoch));
+      }
+      if (purgedOffset > 0) {
+        all = Tags.with(all, PURGED_OFFSET_TAG, ByteBuffer.allocate(8).putLong(0, purgedOffset));
+      }
+      ChecksummedFile.tags(version, out, all);
     }
   }
 

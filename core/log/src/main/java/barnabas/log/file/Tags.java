@@ -4,7 +4,6 @@ import barnabas.wire.Reader;
 import barnabas.wire.UnknownTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +31,11 @@ public final class Tags {
   /// A copy in which a tag has this value. The format requires ascending tags.
   public static List<UnknownTag> with(List<UnknownTag> tags, int tag, ByteBuffer value) {
     List<UnknownTag> all = new ArrayList<>(without(tags, tag));
-    all.add(new UnknownTag(tag, value));
-    all.sort(Comparator.comparingInt(UnknownTag::tag));
+    int index = 0;
+    while (index < all.size() && all.get(index).tag() < tag) {
+      index++;
+    }
+    all.add(index, new UnknownTag(tag, value));
     return all;
   }
 }
