@@ -43,6 +43,17 @@ public final class Worker implements TestExecutionListener {
 
   /// @param args a JUnit tag expression, such as `slow & !sql`
   public static void main(String[] args) throws IOException {
+    // JUnit lets an OutOfMemoryError pass. Threads that the test has left would keep the JVM alive,
+    // and the queue would wait for the job's end forever.
+    Thread.currentThread()
+        .setUncaughtExceptionHandler(
+            (_, cause) -> {
+              try {
+                cause.printStackTrace();
+              } finally {
+                Runtime.getRuntime().halt(1);
+              }
+            });
     var jobs = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     // A test that reads the standard input must not take the next job.
     System.setIn(InputStream.nullInputStream());

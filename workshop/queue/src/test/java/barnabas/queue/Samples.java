@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -43,6 +44,12 @@ class Samples {
   @EnabledIfSystemProperty(named = "absent", matches = ".*", disabledReason = "flaky")
   void isDisabled() {
     throw new AssertionError("wrong");
+  }
+
+  @Test
+  void exhaustsTheHeap() {
+    new Thread(() -> new Semaphore(0).acquireUninterruptibly()).start();
+    throw new OutOfMemoryError("as if");
   }
 
   @Test

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the methods of [Samples] in real workers, as the only module of a small repository.
 class TestRunTest {
@@ -60,9 +62,10 @@ class TestRunTest {
     assertThat(console.toString(UTF_8)).contains("FAILED barnabas.queue.Samples#isSlow", "wrong");
   }
 
-  @Test
-  void aJvmThatExitsEarlyFailsTheRunButLaterJobsStillRun() throws Exception {
-    assertThat(run("!slow", "exits", "passes")).isFalse();
+  @ParameterizedTest
+  @ValueSource(strings = {"exits", "exhaustsTheHeap"})
+  void aJvmThatEndsEarlyFailsTheRunButLaterJobsStillRun(String sample) throws Exception {
+    assertThat(run("!slow", sample, "passes")).isFalse();
 
     assertThat(console.toString(UTF_8)).contains("its JVM has ended", "2 tests have run");
   }
