@@ -111,7 +111,8 @@ public record LogCommand(Terminal terminal) {
   @Command(
       description = {
         "Shows how the next start recovers each log, and from which files.",
-        "docs/format/log.md explains the columns."
+        "A log ends at its ACKNOWLEDGED END or later: the start also keeps valid batches after it.",
+        "docs/format/log.md explains the other columns."
       },
       footer = "  ./barnabas log inspect barnabas-data flights-0")
   void inspect(
@@ -139,7 +140,7 @@ public record LogCommand(Terminal terminal) {
               "PRODUCERS",
               "LOSSES",
               "REPAIRS");
-      for (LogId log : logs.chosen(names)) {
+      for (LogId log : logs.chosen(names, logs.inspection().logsOfNextStart())) {
         ExpectedRecovery plan = logs.inspection().expectedRecovery(log);
         table.add(
             log,

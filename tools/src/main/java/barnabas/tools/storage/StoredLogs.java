@@ -86,7 +86,10 @@ final class StoredLogs implements AutoCloseable {
   ///
   /// @param wanted null for all
   List<LogId> chosen(@Nullable List<String> wanted) throws IOException {
-    List<LogId> all = inspection.logs();
+    return chosen(wanted, inspection.logs());
+  }
+
+  List<LogId> chosen(@Nullable List<String> wanted, List<LogId> all) {
     if (wanted == null) {
       return all;
     }

@@ -2,6 +2,7 @@ package barnabas.tools.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.process.FileTrees;
 import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
 import java.io.IOException;
@@ -16,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `log` with the files that a real broker left, whole and damaged.
 class LogCommandTest {
@@ -115,6 +118,36 @@ class LogCommandTest {
     assertThat(run("inspect", log, "--json").out())
         .contains("\"facts\":\"missing\"", "\"acknowledgedEnd\":3001", "write facts");
     assertThat(facts).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void inspectShowsALogWhoseFolderIsMissingOrEmpty(boolean empty) throws IOException {
+    Path logFolder = file(".log").getParent();
+    FileTrees.delete(logFolder);
+    if (empty) {
+      Files.createDirectory(logFolder);
+    }
+
+    assertThat(run("inspect", "t-0").done().getLast())
+        .contains("the offsets before 3001 are lost", "forget the log");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void inspectShowsThatTheJournalOfAKilledBrokerIsCutOrMissing(boolean cut) throws IOException {
+    Path directory = file(".log").getParent().getParent();
+    Files.delete(directory.resolve("clean-shutdown"));
+    Path journal = directory.resolve("journal.ring");
+    if (cut) {
+      try (var channel = FileChannel.open(journal, StandardOpenOption.WRITE)) {
+        channel.truncate(channel.size() / 2);
+      }
+    } else {
+      Files.delete(journal);
+    }
+
+    assertThat(run("inspect", log, "--json").out()).contains("the newest records may be lost");
   }
 
   @Test

@@ -24,14 +24,16 @@ public record LogId(Uuid topicId, int partition) implements Comparable<LogId> {
     return hashCode() & 0x3fff_ffff;
   }
 
-  /// Whether a name is that of a log's folder.
+  /// Whether a name is exactly the [#folderName] of a log. Other folders may look similar, such as
+  /// `kafka-backup-of-monday.1`.
   public static boolean isFolderName(String name) {
     int dot = TOPIC_ID_CHARACTERS;
     return name.length() > dot + 1
         && name.length() <= dot + 10
         && name.charAt(dot) == '.'
         && name.chars().limit(dot).allMatch(LogId::isBase64Url)
-        && name.chars().skip(dot + 1).allMatch(c -> c >= '0' && c <= '9');
+        && name.chars().skip(dot + 1).allMatch(c -> c >= '0' && c <= '9')
+        && ofFolder(name).folderName().equals(name);
   }
 
   private static boolean isBase64Url(int c) {

@@ -203,6 +203,15 @@ public final class LogTasks {
     return retired;
   }
 
+  /// Whether [#retire] may have given a folder this name.
+  public static boolean isRetired(String name) {
+    if (!name.endsWith(LogFiles.DELETED_SUFFIX)) {
+      return false;
+    }
+    String stem = name.substring(0, name.length() - LogFiles.DELETED_SUFFIX.length());
+    return LogId.isFolderName(stem) || LogId.isFolderName(stem.replaceFirst("\\.\\d+$", ""));
+  }
+
   /// Deletes a folder with all files in it, if it is there.
   public static void deleteFolder(Folder folder, String path) throws IOException {
     if (folder.exists(path)) {

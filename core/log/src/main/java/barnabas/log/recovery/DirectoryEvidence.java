@@ -162,6 +162,12 @@ final class DirectoryEvidence {
     return logs.keySet();
   }
 
+  /// Whether a start forgets a log, because its folder is missing or has no finished files.
+  boolean isForgotten(LogId log) {
+    return lostEnds.folders().containsKey(log)
+        || leftovers.contains(new Leftover(Leftover.Kind.UNFINISHED_LOG, log.folderName()));
+  }
+
   /// Whether `clean-shutdown` says that the last process stopped cleanly.
   boolean isMarkedClean() {
     return markedClean;
@@ -176,6 +182,10 @@ final class DirectoryEvidence {
   /// The stored checkpoint; empty if there is none, or it is damaged.
   Map<LogId, Checkpoint.Entry> checkpoint() {
     return checkpoint == null ? Map.of() : checkpoint;
+  }
+
+  boolean isCheckpointLost() {
+    return directory.checkpointLost();
   }
 
   /// Whether the checkpoint must be written even if no entry changes.
@@ -228,7 +238,7 @@ final class DirectoryEvidence {
         checkpointUnfinished = true;
       } else if (FutureFolder.logOf(name) instanceof LogId future) {
         futures.add(future);
-      } else if (name.endsWith(LogFiles.DELETED_SUFFIX)) {
+      } else if (LogTasks.isRetired(name)) {
         leftovers.add(new Leftover(Leftover.Kind.DELETED, name));
       } else if (LogId.isFolderName(name)) {
         LogId log = LogId.ofFolder(name);

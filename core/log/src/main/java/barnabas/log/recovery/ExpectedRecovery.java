@@ -5,6 +5,7 @@ import barnabas.log.file.SegmentSwap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongFunction;
 
 /// The evidence and the plan of one log in words, for `barnabas log inspect`. The words are those
 /// of the table in docs/format/log.md.
@@ -25,7 +26,8 @@ public record ExpectedRecovery(
     List<String> losses,
     List<String> repairs) {
 
-  static ExpectedRecovery of(LogEvidence evidence) {
+  /// @param journalLoss the loss that the journal shows for a log that ends at an offset
+  static ExpectedRecovery of(LogEvidence evidence, LongFunction<Loss> journalLoss) {
     RecoveryPlan plan = RecoveryDecision.decide(evidence);
     List<String> losses = new ArrayList<>();
     if (plan.missingStart() instanceof Damage missing) {
@@ -37,12 +39,31 @@ public record ExpectedRecovery(
     if (!evidence.journal().damagedFrames().isEmpty()) {
       long first = evidence.journal().damagedFrames().getFirst().header().baseOffset();
       losses.add("the journal is damaged at offset " + first);
+    } else if (journalLoss.apply(plan.acknowledgedEnd()) == Loss.END) {
+      losses.add("the journal is damaged or missing, so the newest records may be lost");
     }
     List<String> repairs = new ArrayList<>();
     if (SegmentSwap.isInterrupted(evidence.files().others())) {
       repairs.add("complete or discard an interrupted compaction or repair");
     }
     plan.repairs().forEach(repair -> repairs.add(describe(repair)));
+    return of(evidence, plan, losses, repairs);
+  }
+
+  /// For a log whose folder is missing or empty.
+  ///
+  /// @param endOffset the last known end of that log; 0 if it is not known to have had records
+  static ExpectedRecovery forgotten(LogEvidence evidence, long endOffset) {
+    String loss = "the offsets before %d are lost, unless the log was deleted or moved";
+    return of(
+        evidence,
+        RecoveryDecision.decide(evidence),
+        endOffset == 0 ? List.of() : List.of(loss.formatted(endOffset)),
+        List.of("forget the log, whose folder is missing or empty"));
+  }
+
+  private static ExpectedRecovery of(
+      LogEvidence evidence, RecoveryPlan plan, List<String> losses, List<String> repairs) {
     return new ExpectedRecovery(
         word(evidence.facts()),
         word(evidence.checkpoint()),

@@ -100,20 +100,44 @@ public final class LogInspection {
             : missing);
   }
 
-  /// The plan for a log at the next start or, if the log is unloaded, at its next use. The first
-  /// call reads the journal.
+  /// The [#logs], and those that only the checkpoint still names. Reads the journal.
+  public List<LogId> logsOfNextStart() throws IOException {
+    var all = new TreeSet<>(logs());
+    all.addAll(directory().lostEnds().folders().keySet());
+    return List.copyOf(all);
+  }
+
+  /// The plan for a log at the next start or, if the log is unloaded, at its next use. Reads the
+  /// journal.
   public ExpectedRecovery expectedRecovery(LogId log) throws IOException {
+    DirectoryEvidence all = directory();
+    if (all.isForgotten(log)) {
+      return ExpectedRecovery.forgotten(
+          LogEvidence.ofSynced(sources(log), List.of()),
+          all.lostEnds().folders().getOrDefault(log, 0L));
+    }
+    List<String> names = folder.list(log.folderName());
+    LogEvidence evidence =
+        all.logs().contains(log)
+            ? all.of(log, names)
+            : new LogEvidence(
+                sources(log),
+                LogEvidence.Directory.SYNCED,
+                new LogEvidence.Journal(all.summaries().durableEnd(log), List.of()),
+                LogListing.of(names));
+    return ExpectedRecovery.of(evidence, end -> all.lostEnds().of(log, end));
+  }
+
+  private DirectoryEvidence directory() throws IOException {
     if (directory == null) {
       directory = new DirectoryEvidence(stored);
       if (JournalReplay.inspect(stored, directory::add) instanceof JournalReplay journal) {
         directory.journalEnded(journal);
+      } else if (!directory.isMarkedClean()) {
+        directory.lostEnds().addToAll(Loss.END);
       }
     }
-    List<String> names = folder.list(log.folderName());
-    return ExpectedRecovery.of(
-        directory.logs().contains(log)
-            ? directory.of(log, names)
-            : LogEvidence.ofSynced(sources(log), names));
+    return directory;
   }
 
   /// The plan for a log if the journal is ignored. The segments must reach this plan's acknowledged

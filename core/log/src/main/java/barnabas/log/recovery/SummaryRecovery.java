@@ -125,6 +125,12 @@ final class SummaryRecovery {
     return numbers.get(log) instanceof Integer number ? slots.get(number) : null;
   }
 
+  /// The end of a small log's acknowledged offsets according to the journal; 0 if it does not say.
+  long durableEnd(LogId log) {
+    List<Frame> replayed = numbers.get(log) instanceof Integer number ? frames.get(number) : null;
+    return replayed == null ? 0 : replayed.getLast().durableEnd;
+  }
+
   /// Notes that a log has a folder, and returns its slot if it has one.
   @Nullable Slot foundFolder(LogId log) {
     Integer number = numbers.get(log);

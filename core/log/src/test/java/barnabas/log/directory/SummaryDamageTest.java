@@ -136,6 +136,15 @@ class SummaryDamageTest extends UnloadFixture {
   }
 
   @Test
+  void anInspectionTakesTheAcknowledgedEndOfASmallLogFromTheJournal() {
+    crowdedWith("a", "b", "c");
+    w.node.kill();
+
+    assertThat(w.<Long>onDisk(f -> new LogInspection(f).expectedRecovery(LOG).acknowledgedEnd()))
+        .isGreaterThanOrEqualTo(2);
+  }
+
+  @Test
   void aLogThatWasBeingSetAsideAtACrashIsNotMissing() {
     crowdedWith("a", LARGE);
     unload();

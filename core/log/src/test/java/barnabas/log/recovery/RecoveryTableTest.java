@@ -88,7 +88,7 @@ class RecoveryTableTest {
   }
 
   private void add(String situation, RecoveryCase each) {
-    ExpectedRecovery plan = ExpectedRecovery.of(each.evidence());
+    ExpectedRecovery plan = ExpectedRecovery.of(each.evidence(), _ -> Loss.NONE);
     List<Object> cells =
         List.of(
             situation,
