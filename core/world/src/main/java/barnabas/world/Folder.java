@@ -42,7 +42,8 @@ public interface Folder {
     return true;
   }
 
-  /// Whether there is such a file or folder.
+  /// Whether there is such a file or folder. Throws if that can't be determined: callers take a
+  /// missing file for a deleted one.
   boolean exists(String path) throws IOException;
 
   /// The names in a folder, sorted.
@@ -82,20 +83,10 @@ public interface Folder {
     }
   }
 
-  /// Syncs the content of these files and the names in these folders, in no order. Hundreds of them
-  /// may cost little more than one. After a failure none of them can be trusted.
-  default void syncAll(List<String> files, List<String> folders) throws IOException {
-    for (String path : files) {
-      DiskFile file = open(path);
-      try {
-        file.sync();
-      } finally {
-        file.close();
-      }
-    }
-    for (String path : folders) {
-      sync(path);
-    }
+  /// Begins to write about this many files that must become durable. Hundreds of them may cost
+  /// little more than one.
+  default SharedSync shareSyncs(int count) throws IOException {
+    return SharedSync.immediate(this);
   }
 
   /// Runs a step for each item, and returns the results in the items' order. A real disk runs
@@ -113,6 +104,21 @@ public interface Folder {
   /// The file operations for one item of [#map].
   interface Step<T, R> {
     R run(T item) throws IOException;
+  }
+
+  /// Like [#map], for steps without a result.
+  default <T> void forEach(List<T> items, Action<T> action) throws IOException {
+    map(
+        items,
+        item -> {
+          action.run(item);
+          return true;
+        });
+  }
+
+  /// The file operations for one item of [#forEach].
+  interface Action<T> {
+    void run(T item) throws IOException;
   }
 
   /// When a file was created and last written to, by the clock of the system.

@@ -3,6 +3,7 @@ package barnabas.host.linux;
 import static barnabas.host.linux.CLibrary.call;
 import static barnabas.host.linux.CLibrary.link;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.util.Objects.requireNonNull;
 
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
@@ -26,31 +27,32 @@ final class FileSystemSync {
 
   private @Nullable MethodHandle syncfs;
   private int descriptor;
-  private boolean unusable;
+  private boolean unsupported;
+  private boolean failed;
 
-  /// See [FileOptimizations#syncFileSystem]. It is never tried again after a failure, which may be
-  /// that of a file that another caller has written.
-  synchronized boolean sync(Path folder) {
-    if (unusable) {
-      return false;
-    }
-    try {
-      if (syncfs == null) {
+  /// See [FileOptimizations#prepareFileSystemSync].
+  synchronized boolean prepare(Path folder) {
+    if (syncfs == null && !unsupported) {
+      try {
         syncfs = open(folder);
-        return false;
-      } else if (call(syncfs, descriptor) != 0) {
-        throw new IOException("syncfs has failed");
+      } catch (IOException e) {
+        LOG.info("{}: files are synced one by one: {}", folder, e.getMessage());
+        unsupported = true;
       }
-      return true;
-    } catch (IOException e) {
-      LOG.info("{}: new files are synced one by one: {}", folder, e.getMessage());
-      unusable = true;
-      return false;
+    }
+    return syncfs != null && !failed;
+  }
+
+  /// Fails for good after one failure, which may be that of a file that another caller has written.
+  synchronized void sync() throws IOException {
+    failed = failed || call(requireNonNull(syncfs), descriptor) != 0;
+    if (failed) {
+      throw new IOException("syncfs has failed: a write to the file system was lost; see dmesg");
     }
   }
 
   /// A descriptor reports the errors since it was opened, also those that another one has reported.
-  /// So it is kept, and is not used for files that were written before.
+  /// So it is opened before the files are written, and is kept.
   private MethodHandle open(Path folder) throws IOException {
     String type = Files.getFileStore(folder).type();
     if (!TYPES.contains(type) || !reportsErrors(System.getProperty("os.version"))) {

@@ -18,8 +18,13 @@ public final class NativeFileOptimizations implements FileOptimizations {
   private volatile List<Path> unwritten = List.of();
 
   @Override
-  public boolean syncFileSystem(Path folder) {
-    return fileSystem.sync(folder);
+  public boolean prepareFileSystemSync(Path folder) {
+    return fileSystem.prepare(folder);
+  }
+
+  @Override
+  public void syncFileSystem() throws IOException {
+    fileSystem.sync();
   }
 
   @Override

@@ -27,8 +27,8 @@ public record ReadOnlyFolder(Path root) implements ReadOnlyView {
   }
 
   @Override
-  public boolean exists(String path) {
-    return Files.exists(root.resolve(path));
+  public boolean exists(String path) throws IOException {
+    return HostFolder.exists(root.resolve(path));
   }
 
   @Override

@@ -5,6 +5,7 @@ import barnabas.wire.UnknownTag;
 import barnabas.wire.Writer;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
+import barnabas.world.SharedSync;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -165,18 +166,19 @@ public record LogMetadata(
   /// logs' folders. As in [#store], one copy is synced before the other is written, but all logs
   /// share the syncs.
   public static void confirm(Folder folder, List<LogId> logs) throws IOException {
-    List<String> paths = logs.stream().map(LogMetadata::path).toList();
-    folder.map(paths, path -> writeAgain(folder, path, 0));
-    folder.syncAll(paths, List.of());
-    folder.map(paths, path -> writeAgain(folder, path, SECOND_COPY));
-    folder.syncAll(paths, logs.stream().map(LogId::folderName).toList());
+    SharedSync syncs = folder.shareSyncs(logs.size());
+    folder.forEach(logs, log -> writeAgain(folder, log, 0, syncs));
+    syncs.finish(List.of());
+    folder.forEach(logs, log -> writeAgain(folder, log, SECOND_COPY, syncs));
+    syncs.finish(logs.stream().map(LogId::folderName).toList());
   }
 
-  private static boolean writeAgain(Folder folder, String path, int copyAt) throws IOException {
-    DiskFile file = folder.open(path);
+  private static void writeAgain(Folder folder, LogId log, int copyAt, SharedSync syncs)
+      throws IOException {
+    DiskFile file = folder.open(path(log));
     try {
       LogTasks.writeAgain(file, copyAt, (int) Math.min(file.size(), copyAt + SECOND_COPY));
-      return true;
+      syncs.add(file);
     } finally {
       file.close();
     }

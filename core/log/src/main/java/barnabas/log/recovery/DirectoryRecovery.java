@@ -7,12 +7,12 @@ import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.SegmentSwap;
 import barnabas.log.file.SummaryFile;
-import barnabas.log.file.SyncBatch;
 import barnabas.log.journal.JournalFrame;
 import barnabas.log.journal.JournalReplay;
 import barnabas.log.journal.JournalSettings;
 import barnabas.log.journal.ReplayedRing;
 import barnabas.world.Folder;
+import barnabas.world.SharedSync;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -83,6 +83,9 @@ public final class DirectoryRecovery {
     }
     if (!evidence.isMarkedClean() && !evidence.logs().isEmpty()) {
       LOG.info("recovering after an unclean shutdown (logs: {})", evidence.logs().size());
+    }
+    if (evidence.isCheckpointLost()) {
+      LOG.warn("{} is damaged or missing: the logs are scanned from their cuts", Checkpoint.NAME);
     }
     long floor = evidence.highestFloor();
     JournalReplay journal = JournalReplay.open(folder, settings, 1 + floor);
@@ -159,24 +162,20 @@ public final class DirectoryRecovery {
     LogMetadata.confirm(
         folder,
         decided.stream().filter(each -> each.plan.confirmsFacts()).map(Decided::log).toList());
-    List<Applied> applied = folder.map(decided, this::apply);
+    SharedSync syncs = folder.shareSyncs(logs.size());
+    List<RecoveredLog> recovered =
+        folder.map(
+            decided,
+            each -> new LogRecovery(folder, each.log, each.evidence, each.plan, syncs).run());
     // A power cut must not restore a segment that an interrupted recovery or truncation deleted.
-    List<String> folders =
-        evidence.isCleanStop() ? List.of() : logs.stream().map(LogId::folderName).toList();
-    folder.syncAll(applied.stream().flatMap(each -> each.unsynced.stream()).toList(), folders);
-    return applied.stream().map(Applied::recovered).toList();
+    syncs.finish(
+        evidence.isCleanStop() ? List.of() : logs.stream().map(LogId::folderName).toList());
+    return recovered;
   }
 
   private Decided decide(DirectoryEvidence directory, LogId log) throws IOException {
     LogEvidence evidence = directory.of(log, SegmentSwap.recover(folder, log));
     return new Decided(log, evidence, RecoveryDecision.decide(evidence));
-  }
-
-  private Applied apply(Decided each) throws IOException {
-    try (SyncBatch syncs = new SyncBatch(folder)) {
-      RecoveredLog log = new LogRecovery(folder, each.log, each.evidence, each.plan, syncs).run();
-      return new Applied(log, syncs.unsynced());
-    }
   }
 
   /// Returns the logs that may have an entry in the stored checkpoint afterwards.
@@ -197,7 +196,4 @@ public final class DirectoryRecovery {
   }
 
   private record Decided(LogId log, LogEvidence evidence, RecoveryPlan plan) {}
-
-  /// @param unsynced the paths of the segments that the scan has written again
-  private record Applied(RecoveredLog recovered, List<String> unsynced) {}
 }

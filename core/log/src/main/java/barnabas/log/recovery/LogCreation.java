@@ -13,9 +13,9 @@ import barnabas.log.producer.ProducerStates;
 import barnabas.wire.Reader;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
+import barnabas.world.SharedSync;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /// The creation of a log's folder. The metadata file gets its name last: recovery deletes a folder
@@ -47,35 +47,29 @@ public record LogCreation(LogId log, long journalFloor, ByteBuffer batches) {
   }
 
   private static void create(Folder folder, List<LogCreation> all) throws IOException {
-    List<String> files = new ArrayList<>();
-    List<String> folders = new ArrayList<>();
-    for (LogCreation each : all) {
-      each.writeFiles(folder);
-      files.add(each.unfinishedPath());
-      if (each.batches.hasRemaining()) {
-        files.add(LogFiles.segment(each.log, 0));
-      }
-      folders.add(each.log.folderName());
-    }
-    folder.syncAll(files, List.of());
+    SharedSync syncs = folder.shareSyncs(all.size());
+    folder.forEach(all, each -> each.writeFiles(folder, syncs));
+    syncs.finish(List.of());
     for (LogCreation each : all) {
       folder.rename(each.unfinishedPath(), LogMetadata.path(each.log));
     }
-    folder.syncAll(List.of(), folders);
+    syncs.finish(all.stream().map(each -> each.log.folderName()).toList());
     folder.sync("");
   }
 
-  private void writeFiles(Folder folder) throws IOException {
+  private void writeFiles(Folder folder, SharedSync syncs) throws IOException {
     folder.makeFolders(log.folderName());
-    write(folder, LogFiles.segment(log, 0), batches.duplicate());
-    write(folder, unfinishedPath(), metadata().newFile(log));
+    write(folder, LogFiles.segment(log, 0), batches.duplicate(), syncs);
+    write(folder, unfinishedPath(), metadata().newFile(log), syncs);
   }
 
-  private static void write(Folder folder, String path, ByteBuffer bytes) throws IOException {
+  private static void write(Folder folder, String path, ByteBuffer bytes, SharedSync syncs)
+      throws IOException {
     DiskFile file = folder.open(path);
     try {
       if (bytes.hasRemaining()) {
         file.write(0, bytes);
+        syncs.add(file);
       }
     } finally {
       file.close();

@@ -14,7 +14,6 @@ import barnabas.log.file.PurgedFile;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentExtent;
 import barnabas.log.file.SegmentSwap;
-import barnabas.log.file.SyncBatch;
 import barnabas.log.producer.ProducerFiles;
 import barnabas.log.producer.ProducerRecovery;
 import barnabas.log.producer.ProducerReplay;
@@ -25,6 +24,7 @@ import barnabas.log.recovery.RecoveryPlan.Repair;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;
+import barnabas.world.SharedSync;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -41,7 +41,6 @@ public final class LogRecovery {
 
   private final Folder folder;
   private final LogId log;
-  private final SyncBatch syncs;
   private final LogEvidence evidence;
   private final RecoveryPlan plan;
   private final SegmentRecovery segments;
@@ -49,13 +48,15 @@ public final class LogRecovery {
 
   /// @param plan the decision for the evidence
   /// @param syncs receives the segment files; the recovery is durable once they are synced
-  LogRecovery(Folder folder, LogId log, LogEvidence evidence, RecoveryPlan plan, SyncBatch syncs) {
+  LogRecovery(Folder folder, LogId log, LogEvidence evidence, RecoveryPlan plan, SharedSync syncs) {
     this.folder = folder;
     this.log = log;
-    this.syncs = syncs;
     this.evidence = evidence;
     this.plan = plan;
-    this.segments = new SegmentRecovery(folder, log, plan, syncs);
+    // The stored state describes the batches, so they must be durable first.
+    this.segments =
+        new SegmentRecovery(
+            folder, log, plan, storesState() ? SharedSync.immediate(folder) : syncs);
     this.epochFile = new EpochRecovery(folder, log);
   }
 
@@ -67,34 +68,26 @@ public final class LogRecovery {
       throws IOException {
     var sources = new LogSources(new LogMetadata.Stored(facts, true), null, null);
     var evidence = LogEvidence.ofSynced(sources, folder.list(log.folderName()));
-    try (SyncBatch syncs = new SyncBatch(folder)) {
-      var recovery = ofSynced(folder, log, evidence, syncs);
-      recovery.epochFile.given(epochs);
-      RecoveredLog recovered = recovery.run();
-      syncs.sync();
-      return recovered;
-    }
+    var recovery = ofSynced(folder, log, evidence);
+    recovery.epochFile.given(epochs);
+    return recovery.run();
   }
 
   /// Loads a log that has not changed since it was synced and got this summary.
   public static RecoveredLog load(Folder folder, LogId log, LogSummary summary) throws IOException {
     List<String> names = SegmentSwap.recover(folder, log);
     var sources = new LogSources(LogMetadata.read(folder, log), null, summary.entry());
-    try (SyncBatch syncs = new SyncBatch(folder)) {
-      var recovery = ofSynced(folder, log, LogEvidence.ofSynced(sources, names), syncs);
-      recovery.segments.isSyncedUpTo(summary.entry().durableEnd());
-      RecoveredLog recovered = recovery.run();
-      summary.restoreLastEpoch(recovered.epochs());
-      syncs.sync();
-      return recovered;
-    }
+    var recovery = ofSynced(folder, log, LogEvidence.ofSynced(sources, names));
+    recovery.segments.isSyncedUpTo(summary.entry().durableEnd());
+    RecoveredLog recovered = recovery.run();
+    summary.restoreLastEpoch(recovered.epochs());
+    return recovered;
   }
 
-  private static LogRecovery ofSynced(
-      Folder folder, LogId log, LogEvidence evidence, SyncBatch syncs) {
+  private static LogRecovery ofSynced(Folder folder, LogId log, LogEvidence evidence) {
     RecoveryPlan plan = RecoveryDecision.decide(evidence);
     Invariant.check(!plan.confirmsFacts(), "synced facts must need no confirmation", log);
-    return new LogRecovery(folder, log, evidence, plan, syncs);
+    return new LogRecovery(folder, log, evidence, plan, SharedSync.immediate(folder));
   }
 
   RecoveredLog run() throws IOException {
@@ -240,11 +233,15 @@ public final class LogRecovery {
     }
     LogMetadata facts = plan.facts();
     var atCut = new Checkpoint.Entry(facts.generation(), facts.startOffset(), facts.cut(), false);
-    // `atCut` says that the log has no producers there. That is certain only at offset 0, so any
-    // other cut needs a stored state.
-    return facts.cut().offset() == 0
-        ? atCut.withDurableEnd(end.offset())
-        : storeState(atCut, end, epochs, producers);
+    return storesState()
+        ? storeState(atCut, end, epochs, producers)
+        : atCut.withDurableEnd(end.offset());
+  }
+
+  /// Whether the log needs a new recovery point. An entry at the cut would say that the log has no
+  /// producers there, which is certain only at offset 0.
+  private boolean storesState() {
+    return plan.entry() == null && plan.facts().cut().offset() > 0;
   }
 
   /// Stores the epochs and producers at the log's end, and returns an entry with that recovery
@@ -257,7 +254,6 @@ public final class LogRecovery {
     if (end.equals(atCut.point()) && producers.isBlank() && changed.isEmpty()) {
       return atCut;
     }
-    syncs.sync();
     ByteBuffer snapshot = ProducerSnapshot.of(end.offset(), producers);
     var content = new EpochFile.Content(atCut.generation(), end.offset(), changed);
     return LogTasks.storeState(folder, log, content, snapshot)

@@ -42,14 +42,14 @@ final class ReplayedWrites {
 
   /// Writes the buffered batches.
   void finish() throws IOException {
-    folder.map(List.copyOf(pieces.entrySet()), each -> write(each.getKey(), each.getValue()));
+    folder.forEach(List.copyOf(pieces.entrySet()), each -> write(each.getKey(), each.getValue()));
     pieces.clear();
     gatheredBytes = 0;
   }
 
-  private boolean write(String path, List<Piece> all) throws IOException {
+  private void write(String path, List<Piece> all) throws IOException {
     if (!folder.exists(path)) {
-      return false;
+      return;
     }
     DiskFile file = folder.open(path);
     try {
@@ -60,7 +60,6 @@ final class ReplayedWrites {
           first = next;
         }
       }
-      return true;
     } finally {
       file.close();
     }

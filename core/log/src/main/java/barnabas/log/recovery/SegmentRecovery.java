@@ -13,12 +13,12 @@ import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentExtent;
 import barnabas.log.file.SegmentScan;
-import barnabas.log.file.SyncBatch;
 import barnabas.log.journal.DamagedFrame;
 import barnabas.log.producer.ProducerReplay;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;
+import barnabas.world.SharedSync;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ final class SegmentRecovery {
 
   private final Folder folder;
   private final LogId log;
-  private final SyncBatch syncs;
+  private final SharedSync syncs;
   private final RecoveryPlan plan;
   private final RecoveryPoint point;
   private final NavigableSet<Long> bases;
@@ -65,7 +65,7 @@ final class SegmentRecovery {
   /// Whether a file was deleted that must not reappear after a crash.
   private boolean deleted;
 
-  SegmentRecovery(Folder folder, LogId log, RecoveryPlan plan, SyncBatch syncs) {
+  SegmentRecovery(Folder folder, LogId log, RecoveryPlan plan, SharedSync syncs) {
     this.folder = folder;
     this.log = log;
     this.syncs = syncs;
@@ -181,11 +181,22 @@ final class SegmentRecovery {
     if (holdsPoint && size == point.position()) {
       return new SegmentExtent(base, size, point.offset());
     }
-    int trustedBytes = holdsPoint ? Math.min(point.position(), size) : 0;
+    DiskFile file = folder.open(LogFiles.segment(log, base));
+    try {
+      return scanFile(
+          file, base, holdsPoint ? Math.min(point.position(), size) : 0, epochs, producers);
+    } finally {
+      file.close();
+    }
+  }
+
+  private SegmentExtent scanFile(
+      DiskFile file, long base, int trustedBytes, EpochHistory epochs, ProducerReplay producers)
+      throws IOException {
+    int size = sizeOf(base);
     BlockTable table = BlockFile.read(folder, log, base, trustedBytes);
     BlockFile.cut(folder, log, base, table.storedCount());
     BlockBuilder blocks = new BlockBuilder(log, base, table);
-    DiskFile file = syncs.open(LogFiles.segment(log, base));
     SegmentScan scan =
         new SegmentScan(
             file, base, size, blocks, new SegmentEpochs(folder, log, epochs, point.offset()));
@@ -199,7 +210,6 @@ final class SegmentRecovery {
         });
     damages.addAll(scan.damages());
     if (scan.endOffset() == syncedOffset && blocks.endPosition() == size) {
-      syncs.skip(file);
       return new SegmentExtent(base, size, syncedOffset);
     }
     truncate(file, size, scan);
@@ -207,8 +217,10 @@ final class SegmentRecovery {
     ByteBuffer entries = BlockFile.unstored(log, base, table);
     if (entries.hasRemaining()) {
       // Batches must be durable before their index entries are written.
-      syncs.sync();
+      file.sync();
       LogTasks.storeBlocks(folder, log, base, table.storedCount(), entries);
+    } else {
+      syncs.add(file);
     }
     return new SegmentExtent(base, blocks.endPosition(), base + blocks.endDelta());
   }

@@ -26,11 +26,15 @@ public interface FileOptimizations {
     operation.run();
   }
 
-  /// Syncs the whole file system that holds a folder, apart from flushing the device's cache.
-  ///
-  /// @return false if that is not possible or has failed; each file must then be synced by itself
-  default boolean syncFileSystem(Path folder) {
+  /// Whether [#syncFileSystem] works for the file system that holds a folder. Must be called before
+  /// the files are written, so that their failed writes are reported.
+  default boolean prepareFileSystemSync(Path folder) {
     return false;
+  }
+
+  /// Syncs the prepared file system, apart from flushing the device's cache.
+  default void syncFileSystem() throws IOException {
+    throw new IllegalStateException("the sync of the file system is not prepared");
   }
 
   /// Starts to read exactly this range into the page cache, so that a read of it causes no

@@ -12,6 +12,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -443,13 +446,21 @@ public final class HostDisk implements Disk {
 
   /// Java's message for a denied access is only the file name.
   private static IOException withClearMessage(IOException e) {
-    if (!(e instanceof AccessDeniedException denied) || denied.getReason() != null) {
+    if (!(e instanceof FileSystemException bare) || bare.getReason() != null) {
       return e;
     }
-    String user = System.getProperty("user.name");
-    var named =
-        new AccessDeniedException(
-            denied.getFile(), denied.getOtherFile(), "permission denied to the user " + user);
+    String file = bare.getFile();
+    String other = bare.getOtherFile();
+    FileSystemException named =
+        switch (bare) {
+          case AccessDeniedException _ ->
+              new AccessDeniedException(
+                  file, other, "permission denied to the user " + System.getProperty("user.name"));
+          case NoSuchFileException _ -> new NoSuchFileException(file, other, "it does not exist");
+          case NotDirectoryException _ ->
+              new FileSystemException(file, other, "it is not a folder");
+          default -> new FileSystemException(file, other, bare.getClass().getSimpleName());
+        };
     named.initCause(e);
     return named;
   }

@@ -2,6 +2,7 @@ package barnabas.host.disk;
 
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
+import barnabas.world.SharedSync;
 import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,7 +47,7 @@ public final class HostFolder implements Folder {
           StandardOpenOption.DSYNC,
           ExtendedOpenOption.DIRECT);
 
-  /// Fewer files are synced one after the other: threads would take longer to begin.
+  /// Fewer files are handled one after the other: threads would take longer to begin.
   private static final int SYNCS_AT_ONCE_MIN = 8;
 
   /// On a local disk, the threads cost half as much CPU time as the syncs.
@@ -58,8 +59,7 @@ public final class HostFolder implements Folder {
   /// A sync of the file system also waits for what other programs have written.
   private static final int FILE_SYSTEM_SYNC_MIN = 256;
 
-  /// The number of threads that [#map] uses. With fewer items than this, starting threads does not
-  /// pay off, so the calling thread runs all steps.
+  /// The most threads that [#map] uses. Each has at most two files open.
   private static final int STEPS_AT_ONCE_MAX = 16;
 
   private final Semaphore syncPermits = new Semaphore(SYNCS_AT_ONCE_MAX);
@@ -122,8 +122,14 @@ public final class HostFolder implements Folder {
   }
 
   @Override
-  public boolean exists(String path) {
-    return Files.exists(resolve(path));
+  public boolean exists(String path) throws IOException {
+    return exists(resolve(path));
+  }
+
+  /// Unlike [Files#exists], throws if the answer is unknown, for example after an I/O error.
+  public static boolean exists(Path path) throws IOException {
+    return path.getFileSystem().provider().readAttributesIfExists(path, BasicFileAttributes.class)
+        != null;
   }
 
   @Override
@@ -189,29 +195,21 @@ public final class HostFolder implements Folder {
       Folder.super.sync(files);
       return;
     }
-    inParallel(files, DiskFile::sync);
+    syncInParallel(files);
   }
 
   @Override
-  public void syncAll(List<String> files, List<String> folders) throws IOException {
-    int count = files.size() + folders.size();
-    if (count < SYNCS_AT_ONCE_MIN) {
-      Folder.super.syncAll(files, folders);
-    } else if (count >= FILE_SYSTEM_SYNC_MIN && means.syncFileSystem(root)) {
-      // The last sectors that ext4 writes may still be in the device's cache. This sync flushes
-      // that cache.
-      syncFolder(root);
-    } else {
-      inParallel(files, path -> Folder.super.syncAll(List.of(path), List.of()));
-      inParallel(folders, this::sync);
-    }
+  public SharedSync shareSyncs(int count) throws IOException {
+    return count >= FILE_SYSTEM_SYNC_MIN && means.prepareFileSystemSync(root)
+        ? new SharedFileSystemSync(this, root, means)
+        : SharedSync.immediate(this);
   }
 
   @Override
   public <T, R> List<R> map(List<T> items, Step<T, R> step) throws IOException {
-    return items.size() < STEPS_AT_ONCE_MAX
+    return items.size() < SYNCS_AT_ONCE_MIN
         ? Folder.super.map(items, step)
-        : new ParallelSteps<>(items, step).run(STEPS_AT_ONCE_MAX);
+        : new ParallelSteps<>(items, step).run(Math.min(items.size(), STEPS_AT_ONCE_MAX));
   }
 
   /// Once all their data is written, the files' syncs share one commit of the file system's
@@ -229,21 +227,17 @@ public final class HostFolder implements Folder {
     }
   }
 
-  private interface Sync<T> {
-    void run(T item) throws IOException;
-  }
-
-  private <T> void inParallel(List<T> items, Sync<T> operation) throws IOException {
+  private void syncInParallel(List<DiskFile> files) throws IOException {
     List<Future<?>> syncs = new ArrayList<>();
     // Closing it waits for all of them.
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (T item : items) {
+      for (DiskFile file : files) {
         syncs.add(
             threads.submit(
                 () -> {
                   syncPermits.acquire();
                   try {
-                    operation.run(item);
+                    file.sync();
                   } finally {
                     syncPermits.release();
                   }

@@ -1,6 +1,7 @@
 package barnabas.host.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.host.node.HostRig;
@@ -73,6 +74,14 @@ class HostDiskTest {
     assertThat(failures.getFirst())
         .isInstanceOf(AccessDeniedException.class)
         .hasMessageStartingWith("/d/journal.ring: permission denied to the user ");
+  }
+
+  @Test
+  void aFileWhoseExistenceIsUnknownDoesNotCountAsMissing() throws IOException {
+    Path cycle = Files.createSymbolicLink(folder.resolve("cycle"), folder.resolve("cycle"));
+
+    assertThat(HostFolder.exists(folder.resolve("missing"))).isFalse();
+    assertThatIOException().isThrownBy(() -> HostFolder.exists(cycle));
   }
 
   @Test

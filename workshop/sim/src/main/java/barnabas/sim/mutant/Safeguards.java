@@ -24,9 +24,9 @@ public final class Safeguards {
               "sync recovered data before serving it",
               leavesOut("log.recovery.LogRecovery", "*", "sync", null),
               leavesOut("log.recovery.SegmentRecovery", "*", "sync", null),
-              leavesOut("log.recovery.DirectoryRecovery", "recover", "syncAll", null),
-              leavesOut("log.file.LogMetadata", "confirm", "syncAll", null),
-              leavesOut("log.file.SyncBatch", "sync", "sync", null)),
+              leavesOut("log.recovery.SegmentRecovery", "scanFile", "add", null),
+              leavesOut("log.recovery.DirectoryRecovery", "recover", "finish", null),
+              leavesOut("log.file.LogMetadata", "confirm", "finish", null)),
           late(
               "treat a failed sync as a disk failure",
               does("log.cache.Flush", "performAll", "sync", "syncAllAgain"),

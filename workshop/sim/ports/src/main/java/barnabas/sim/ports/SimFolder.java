@@ -3,9 +3,11 @@ package barnabas.sim.ports;
 import barnabas.sim.ports.DiskFaults.Kind;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
+import barnabas.world.SharedSync;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.NotDirectoryException;
+import java.util.ArrayList;
 import java.util.List;
 
 /// A simulated disk's files for the lifetime of one process. Owned by its disk.
@@ -111,6 +113,32 @@ final class SimFolder implements Folder {
     if (!(fault instanceof DiskFaults.Lies)) {
       medium.names().sync(path);
     }
+  }
+
+  /// Syncs nothing before the end, which is the least that the contract allows.
+  @Override
+  public SharedSync shareSyncs(int count) {
+    List<String> unsynced = new ArrayList<>();
+    return new SharedSync() {
+      @Override
+      public void add(DiskFile file) {
+        unsynced.add(file.path());
+      }
+
+      @Override
+      public void finish(List<String> folders) throws IOException {
+        for (String path : unsynced) {
+          DiskFile file = open(path);
+          try {
+            file.sync();
+          } finally {
+            file.close();
+          }
+        }
+        unsynced.clear();
+        forEach(folders, SimFolder.this::sync);
+      }
+    };
   }
 
   @Override

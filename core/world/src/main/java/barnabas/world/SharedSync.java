@@ -1,0 +1,33 @@
+package barnabas.world;
+
+import java.io.IOException;
+import java.util.List;
+
+/// Makes many files durable, where possible with one sync for all of them. A caller gets it from
+/// [Folder#shareSyncs] before writing the files. After a failure, none of the files can be trusted.
+public interface SharedSync {
+
+  /// Adds a file after its last write, while it is still open. The file is durable at the latest
+  /// when [#finish] returns. The steps of [Folder#map] may call this method concurrently.
+  void add(DiskFile file) throws IOException;
+
+  /// Makes the added files durable, and also the names in these folders, in no order. More files
+  /// may be added afterwards, for another call.
+  void finish(List<String> folders) throws IOException;
+
+  /// Syncs each file when it is added. That sync can't wait until the file is closed: Linux may
+  /// report a failed write only to a descriptor that was open at the time.
+  static SharedSync immediate(Folder folder) {
+    return new SharedSync() {
+      @Override
+      public void add(DiskFile file) throws IOException {
+        file.sync();
+      }
+
+      @Override
+      public void finish(List<String> folders) throws IOException {
+        folder.forEach(folders, folder::sync);
+      }
+    };
+  }
+}
