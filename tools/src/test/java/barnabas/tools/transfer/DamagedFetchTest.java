@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.record.DeadLetterHeaders;
 import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
+import barnabas.tools.ProxiedBroker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// Commands that read batches, with a network that changes a record.
 class DamagedFetchTest {
   @TempDir static Path folder;
-  @AutoClose private static LimitedSource source;
+  @AutoClose private static ProxiedBroker source;
 
   @BeforeAll
   static void start() throws Exception {
-    source = new LimitedSource(folder.resolve("source"), Set.of());
+    source = new ProxiedBroker(folder.resolve("source"), Set.of());
     run("topics create jobs --partitions 1").done();
     run("queues set workers --dead-letters").done();
     String headers =

@@ -6,6 +6,7 @@ import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
 import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
+import barnabas.tools.ProxiedBroker;
 import barnabas.tools.TwoClusters;
 import barnabas.tools.connection.ConnectionOptions;
 import java.util.Map;
@@ -50,7 +51,7 @@ class ImportSourcesTest extends TwoClusters {
   @Test
   void aSourceThatDescribesNeitherConfigsNorDirectoriesIsCopiedWithoutRetention() throws Exception {
     try (var limited =
-        new LimitedSource(folder.resolve("limited"), Set.of(DESCRIBE_CONFIGS, DESCRIBE_LOG_DIRS))) {
+        new ProxiedBroker(folder.resolve("limited"), Set.of(DESCRIBE_CONFIGS, DESCRIBE_LOG_DIRS))) {
       limited.broker.input("1\n", "produce", "orders").done();
 
       for (String step : new String[] {"--dry-run", "--once"}) {
@@ -71,7 +72,7 @@ class ImportSourcesTest extends TwoClusters {
 
   @Test
   void aFailedReadOfKafkasRemoteStorageIsRetried() throws Exception {
-    try (var limited = new LimitedSource(folder.resolve("limited"), Set.of())) {
+    try (var limited = new ProxiedBroker(folder.resolve("limited"), Set.of())) {
       limited.broker.input("1\n", "produce", "orders").done();
 
       for (String step : new String[] {"--once", "--verify"}) {

@@ -1,9 +1,8 @@
-package barnabas.tools.transfer;
+package barnabas.tools;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import barnabas.host.config.LocalNodes;
-import barnabas.tools.Broker;
 import barnabas.wire.ErrorCode;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -17,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A broker behind a proxy that hides some of its APIs, like a hosted service, or damages records.
-final class LimitedSource implements AutoCloseable {
+public final class ProxiedBroker implements AutoCloseable {
   private static final short FETCH = 1;
   private static final short API_VERSIONS = 18;
 
@@ -29,19 +28,19 @@ final class LimitedSource implements AutoCloseable {
   /// Of the first partition, in version 13.
   private static final int FETCH_ERROR_POSITION = 41;
 
-  final Broker broker;
+  public final Broker broker;
 
   /// A text in which each response has one wrong bit.
-  volatile String damagedText = "";
+  public volatile String damagedText = "";
 
   /// Whether the next fetch fails, as in Kafka when its remote storage does.
-  final AtomicBoolean failsFetch = new AtomicBoolean();
+  public final AtomicBoolean failsFetch = new AtomicBoolean();
 
   private final ServerSocket proxy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final Set<Integer> hiddenKeys;
   private final int brokerPort;
 
-  LimitedSource(Path folder, Set<Integer> hiddenKeys) throws Exception {
+  public ProxiedBroker(Path folder, Set<Integer> hiddenKeys) throws Exception {
     this.hiddenKeys = hiddenKeys;
     brokerPort = LocalNodes.freePort();
     broker =
@@ -55,7 +54,7 @@ final class LimitedSource implements AutoCloseable {
     Thread.startVirtualThread(this::serve);
   }
 
-  String address() {
+  public String address() {
     return "127.0.0.1:" + proxy.getLocalPort();
   }
 
