@@ -13,11 +13,24 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The dependencies between persistent queries. Decides what a query waits for: [Job#upstream].
-record QueryGraph(List<QueryEntry> queries) {
+/// Owned by the thread that has created it.
+final class QueryGraph {
+  private final List<QueryEntry> queries;
+  private @Nullable List<QueryEntry> serial;
+
   QueryGraph(Catalog catalog) {
     this(catalog.all(QueryEntry.class));
+  }
+
+  private QueryGraph(List<QueryEntry> queries) {
+    this.queries = queries;
+  }
+
+  List<QueryEntry> queries() {
+    return queries;
   }
 
   /// The upstream queries of a new join. Empty for one source.
@@ -137,11 +150,16 @@ record QueryGraph(List<QueryEntry> queries) {
                 != topics.require(sources.getFirst().topic()).partitions().size());
   }
 
+  /// Computed once, since it visits all joins and is needed for each query.
   private List<QueryEntry> serial() {
-    return queries.stream()
-        .flatMap(join -> orderedFor(join.parsed().sources()).stream())
-        .distinct()
-        .toList();
+    if (serial == null) {
+      serial =
+          queries.stream()
+              .flatMap(join -> orderedFor(join.parsed().sources()).stream())
+              .distinct()
+              .toList();
+    }
+    return serial;
   }
 
   /// The queries whose results must be in timestamp order for a join of a stream with these tables.
