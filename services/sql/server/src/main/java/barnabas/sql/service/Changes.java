@@ -453,10 +453,12 @@ record Changes(
   /// @param put the query, and its sink if it creates one
   private Answer.Done storeQuery(String command, QueryEntry query, List<Catalog.Entry> put) {
     String id = query.job().id();
+    List<Catalog.Entry> all = new ArrayList<>(put);
     if (catalog.query(id) == null) {
       new QueryOffsets(topics).announce(query);
+      all.addAll(new QueryGraph(catalog).withoutWaitsFor(id));
     }
-    session.caller().audited(command + " " + id, () -> catalog.change(put, List.of()));
+    session.caller().audited(command + " " + id, () -> catalog.change(all, List.of()));
     return new Answer.Done(command, "Created query with ID " + id, id, catalog.sequence());
   }
 

@@ -12,6 +12,8 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +45,7 @@ final class QueryGraph {
   }
 
   /// The job to run, with the writers that its inputs have now. In a cycle, a join waits only for
-  /// the stored ones, which are older, so no two queries wait for each other.
+  /// the stored ones. The stored waits have no cycle, so no two queries wait for each other.
   ///
   /// @param parallel whether writers have subtasks, whose commits are not in timestamp order
   Job job(QueryEntry query, boolean parallel) {
@@ -84,8 +86,11 @@ final class QueryGraph {
     List<Wait> needed = upstream(query, parallel);
     return (parallel && !started.serial() && serial().contains(query))
         || !started.upstream().containsAll(needed)
-        || started.upstream().stream()
-            .anyMatch(wait -> isForExistingQuery(wait) && !needed.contains(wait));
+        || started.upstream().stream().anyMatch(wait -> isDropped(wait, needed));
+  }
+
+  private boolean isDropped(Wait wait, List<Wait> needed) {
+    return isForExistingQuery(wait) && !needed.contains(wait);
   }
 
   /// Whether a wait names an existing query. Only the id is compared, not the topic: a job waits by
@@ -104,14 +109,46 @@ final class QueryGraph {
 
   /// The queries whose waits for parallel writers are not stored yet, with those waits. They must
   /// outlast the parallelism, since the writer's partitions are then at different times.
+  ///
+  /// The same change removes the dropped waits of all queries. A later cycle would bring them back,
+  /// and they may point the other way than the new ones.
   List<QueryEntry> withUnstoredWaits() {
+    if (queries.stream().noneMatch(this::hasUnstoredWaits)) {
+      return List.of();
+    }
+    return changed(
+        query -> {
+          List<Wait> needed = upstream(query, true);
+          return hasUnstoredWaits(query)
+              ? needed
+              : storedExcept(query, it -> isDropped(it, needed));
+        });
+  }
+
+  /// The queries that have stored a wait for a terminated query, without that wait. A new query
+  /// with the same id may wait for them.
+  List<QueryEntry> withoutWaitsFor(String id) {
+    return changed(
+        query -> storedExcept(query, it -> it instanceof Wait.ForQuery old && old.id().equals(id)));
+  }
+
+  private boolean hasUnstoredWaits(QueryEntry query) {
+    return query.parsed().sources().size() == 1
+        && !query.job().upstream().containsAll(upstream(query, true))
+        && query.parsed().planner().regroups();
+  }
+
+  private static List<Wait> storedExcept(QueryEntry query, Predicate<Wait> unwanted) {
+    return query.job().upstream().stream().filter(unwanted.negate()).toList();
+  }
+
+  /// The queries for which the function gives other waits than the stored ones, with those waits.
+  private List<QueryEntry> changed(Function<QueryEntry, List<Wait>> waits) {
     List<QueryEntry> changed = new ArrayList<>();
     for (QueryEntry query : queries) {
       Job stored = query.job();
-      List<Wait> upstream = upstream(query, true);
-      if (!stored.upstream().containsAll(upstream)
-          && query.parsed().sources().size() == 1
-          && query.parsed().planner().regroups()) {
+      List<Wait> upstream = waits.apply(query);
+      if (!upstream.equals(stored.upstream())) {
         var job = new Job(stored.id(), stored.statements(), true, stored.starts(), upstream);
         changed.add(
             new QueryEntry(job, query.parsed(), query.paused(), query.owner(), query.host()));

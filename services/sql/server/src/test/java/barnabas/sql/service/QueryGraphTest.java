@@ -16,6 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class QueryGraphTest {
   private static final String JOIN = "SELECT s.k AS k, n AS v FROM s JOIN t ON s.k = t.v";
+  private static final String STREAM_JOIN =
+      "SELECT %s.k AS k, %1$s.v AS v FROM %1$s JOIN s WITHIN 1 HOUR ON %1$s.k = s.k";
 
   @AutoClose private final SqlFixture sql = new SqlFixture(Barnabas.start());
 
@@ -117,21 +119,55 @@ class QueryGraphTest {
 
   @Test
   void aJoinDoesNotWaitForAFormerWriterThatNowReadsItsResults() {
-    for (String name : List.of("a", "b", "d")) {
-      sql.run(
-          "CREATE STREAM %s (k INT KEY, v INT) WITH (KAFKA_TOPIC='%1$s', FORMAT='JSON', PARTITIONS=2)"
-              .formatted(name));
-    }
-    String join = "SELECT %s.k AS k, %1$s.v AS v FROM %1$s JOIN s WITHIN 1 HOUR ON %1$s.k = s.k";
-    sql.run("INSERT INTO b WITH (QUERY_ID='FIRST') " + join.formatted("a"));
+    createStreams("a", "b", "d");
+    sql.run("INSERT INTO b WITH (QUERY_ID='FIRST') " + STREAM_JOIN.formatted("a"));
     sql.run("INSERT INTO d WITH (QUERY_ID='LINK') SELECT * FROM b");
-    sql.run("CREATE STREAM second AS " + join.formatted("d"));
+    sql.run("CREATE STREAM second AS " + STREAM_JOIN.formatted("d"));
 
     sql.run("TERMINATE LINK");
     sql.run("INSERT INTO a WITH (QUERY_ID='LINK') SELECT * FROM second");
 
     assertThat(upstream("FIRST")).contains("CSAS_SECOND SECOND");
     assertThat(upstream("CSAS_SECOND")).doesNotContain("FIRST b", "LINK d");
+  }
+
+  @Test
+  void aDroppedWaitDoesNotReturnWhenTheQueriesFormACycle() {
+    sql.runInParallel();
+    sql.restart();
+    createStreams("a", "b", "d");
+    sql.run("INSERT INTO b WITH (QUERY_ID='FIRST') SELECT v AS k, k AS v FROM a PARTITION BY v");
+    sql.run("INSERT INTO d WITH (QUERY_ID='LINK') SELECT * FROM b");
+    sql.run("CREATE STREAM second AS " + STREAM_JOIN.formatted("d"));
+    sql.run("TERMINATE LINK");
+    sql.run("INSERT INTO a SELECT * FROM second");
+    sql.service().tidy();
+
+    sql.run("INSERT INTO d SELECT * FROM b");
+
+    assertThat(upstream("FIRST")).contains("CSAS_SECOND SECOND");
+    assertThat(upstream("CSAS_SECOND")).doesNotContain("FIRST b");
+  }
+
+  @Test
+  void aJoinDoesNotWaitForAReaderThatHasTheIdOfItsFormerWriter() {
+    createStreams("d");
+    sql.run("INSERT INTO d WITH (QUERY_ID='LINK') SELECT * FROM s");
+    sql.run("CREATE STREAM second AS " + STREAM_JOIN.formatted("d"));
+    sql.run("TERMINATE LINK");
+
+    sql.run("INSERT INTO d WITH (QUERY_ID='LINK') " + STREAM_JOIN.formatted("second"));
+
+    assertThat(upstream("LINK")).contains("CSAS_SECOND SECOND");
+    assertThat(upstream("CSAS_SECOND")).doesNotContain("LINK d");
+  }
+
+  private void createStreams(String... names) {
+    for (String name : names) {
+      sql.run(
+          "CREATE STREAM %s (k INT KEY, v INT) WITH (KAFKA_TOPIC='%1$s', FORMAT='JSON', PARTITIONS=2)"
+              .formatted(name));
+    }
   }
 
   /// Without the numbers that end generated ids.
