@@ -52,6 +52,7 @@ final class PersistentQueries implements AutoCloseable {
   private final Catalog catalog;
   private final Engine engine;
   private final Producer producer;
+  private final OffsetRestores restores;
   private final Map<String, Watch> watches = new ConcurrentHashMap<>();
   private @Nullable TableView counterView;
   private boolean closed;
@@ -77,6 +78,7 @@ final class PersistentQueries implements AutoCloseable {
     this.catalog = catalog;
     this.engine = engine;
     this.producer = producer;
+    restores = new OffsetRestores(new QueryOffsets(topics), catalog);
   }
 
   /// Asks for the owners' permissions. The next [#follow] acts on the answers.
@@ -104,6 +106,7 @@ final class PersistentQueries implements AutoCloseable {
   CompletableFuture<?> follow() {
     List<CompletableFuture<Void>> stops = new ArrayList<>();
     Peers.Role now = peers.role();
+    boolean takesOver = now == Peers.Role.LEADER && !leads();
     if (now != role) {
       assume(now, stops);
     }
@@ -124,7 +127,12 @@ final class PersistentQueries implements AutoCloseable {
     CompletableFuture<?> stopped = inTime(stops);
     long sequence = catalog.sequence();
     stopping = CompletableFuture.allOf(stopping, stopped.handle((_, _) -> true));
+    restores.retry();
     startMissing();
+    if (takesOver) {
+      restores.await();
+      startMissing();
+    }
     stopping = stopping.thenRun(() -> peers.applied(sequence));
     return stopped;
   }
@@ -237,11 +245,11 @@ final class PersistentQueries implements AutoCloseable {
       LOG.info("another server runs the persistent queries from now on");
       watches.keySet().forEach(id -> stops.add(engine.stop(id)));
     }
-    if (next == Peers.Role.LEADER) {
-      new QueryGraph(catalog)
-          .awaited(engine.isParallel())
-          .forEach(new QueryOffsets(topics)::restore);
-    } else if (next == Peers.Role.STANDBY) {
+    restores.expect(
+        next == Peers.Role.LEADER
+            ? new QueryGraph(catalog).awaited(engine.isParallel())
+            : List.of());
+    if (next == Peers.Role.STANDBY) {
       stops.add(
           CompletableFuture.allOf(stops.toArray(CompletableFuture[]::new))
               .thenRun(() -> engine.discardCopies(_ -> peers.role() == Peers.Role.STANDBY)));
@@ -346,13 +354,17 @@ final class PersistentQueries implements AutoCloseable {
   private void startMissing() {
     var graph = new QueryGraph(catalog);
     for (QueryEntry entry : graph.queries()) {
-      if (!watches.containsKey(entry.job().id())) {
-        var watch = new Watch(entry, isDenied(entry));
+      Watch watch = watches.get(entry.job().id());
+      if (watch == null) {
+        watch = new Watch(entry, isDenied(entry));
         watches.put(entry.job().id(), watch);
         counterView();
-        if (leads() && !entry.paused() && !watch.denied) {
-          watch.started = graph.job(entry, engine.isParallel());
-          engine.start(watch.started, watch);
+      }
+      if (leads() && watch.started == null && !watch.entry.paused() && !watch.denied) {
+        Job job = graph.job(entry, engine.isParallel());
+        if (!restores.holdsBack(job)) {
+          watch.started = job;
+          engine.start(job, watch);
         }
       }
     }

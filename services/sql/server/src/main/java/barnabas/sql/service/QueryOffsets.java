@@ -50,10 +50,11 @@ record QueryOffsets(Topics topics) {
   /// Renews the offsets before a job starts. If they have expired, joins wait for its first
   /// checkpoint.
   ///
-  /// @throws SqlRefusal after a temporary failure, so that no job starts yet
-  void restore(QueryEntry query) {
+  /// @param stopped as for [#renew]
+  /// @throws SqlRefusal after a temporary failure
+  void restore(QueryEntry query, BooleanSupplier stopped) {
     try {
-      if (!Topics.await(renew(query.job().id(), () -> true))) {
+      if (!Topics.await(renew(query.job().id(), stopped)) && stopped.getAsBoolean()) {
         announce(query);
       }
     } catch (SqlRefusal e) {

@@ -15,6 +15,9 @@ import barnabas.sql.failover.ServerGroup;
 import barnabas.sql.format.Registry;
 import barnabas.sql.topic.Topics;
 import barnabas.testkit.Barnabas;
+import barnabas.testkit.Fault;
+import barnabas.wire.ApiKey;
+import barnabas.wire.ErrorCode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,6 +115,28 @@ class TwoServersTest {
 
     assertThat(cluster.admin().committed(Job.group("CSAS_COPY_1")).join())
         .isEqualTo(Map.of(new TopicPartition("s", 0), 0L));
+  }
+
+  @Test
+  void unavailableOffsetsHoldBackOnlyTheQueriesThatNeedThem() throws InterruptedException {
+    Barnabas broker = Barnabas.start();
+    Cluster cluster = connect(broker);
+    var first = new Server(cluster, 1, 1);
+    List.of(STREAM, COPY, "CREATE STREAM other AS SELECT * FROM s").forEach(first::run);
+    first.run("CREATE STREAM j AS SELECT * FROM s JOIN copy c WITHIN 1 HOUR ON s.n = c.n");
+    first.close();
+    Fault outage =
+        broker.on(ApiKey.OFFSET_FETCH).always().answer(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+
+    var second = new Server(cluster, 1, 1);
+
+    assertThat(second.events.take()).startsWith("start CSAS_OTHER");
+    assertThat(second.events).isEmpty();
+
+    outage.remove();
+
+    assertThat(List.of(second.events.take(), second.events.take()))
+        .containsExactlyInAnyOrder("start CSAS_COPY_1", "start CSAS_J_3");
   }
 
   @Test
