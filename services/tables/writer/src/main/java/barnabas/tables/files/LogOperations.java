@@ -61,7 +61,7 @@ final class LogOperations implements TableOperations {
     }
     if (outcome == CatalogLog.Outcome.UNKNOWN) {
       throw new CommitStateUnknownException(
-          new IOException("another writer has committed meanwhile."));
+          new CommitFailedException("another writer has committed meanwhile."));
     } else if (outcome == CatalogLog.Outcome.REFUSED) {
       io.deleteFile(file);
       throw new CommitFailedException("another writer has committed");

@@ -1,7 +1,6 @@
 package barnabas.tables.files;
 
 import barnabas.world.Invariant;
-import java.io.IOException;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.exceptions.CommitFailedException;
@@ -47,7 +46,8 @@ record PinnedOperations(TableOperations catalog, FileIO io, long loadedMs)
     }
     // A REST catalog applies a change without a snapshot to any version.
     if (snapshotId(current()) != snapshotId(metadata)) {
-      throw new CommitStateUnknownException(new IOException("the table was changed meanwhile"));
+      throw new CommitStateUnknownException(
+          new CommitFailedException("the table was changed meanwhile"));
     }
   }
 

@@ -23,7 +23,6 @@ import java.util.function.Function;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.exceptions.AlreadyExistsException;
 import org.apache.iceberg.exceptions.CommitFailedException;
-import org.apache.iceberg.exceptions.CommitStateUnknownException;
 import org.apache.iceberg.exceptions.NotAuthorizedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -458,10 +457,10 @@ final class TableWriter implements AutoCloseable {
     }
   }
 
+  /// A commit with an unknown outcome counts only if its cause is a conflict, and not an outage.
   private static boolean isConflict(Throwable failure) {
     return failure instanceof CommitFailedException
         || failure.getCause() instanceof CommitFailedException
-        || failure instanceof CommitStateUnknownException
         || failure instanceof AlreadyExistsException
         // The next round logs in again.
         || failure instanceof NotAuthorizedException;

@@ -9,6 +9,9 @@ import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.Warehouse;
 import barnabas.tables.files.TableCatalog;
 import barnabas.tables.files.WarehouseIo;
+import barnabas.testkit.Fault;
+import barnabas.wire.ApiKey;
+import barnabas.wire.ErrorCode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -40,6 +43,21 @@ class StorageTest {
   @BeforeAll
   static void start() throws IOException {
     rig = new TableRig(folder);
+  }
+
+  @Test
+  void aCatalogThatTakesNoCommitShowsAfterOneRound() {
+    var topic = rig.topic();
+    topic.send(null, "a");
+    topic.write().send(null, "b");
+    Fault outage = rig.broker.on(ApiKey.PRODUCE).always().answer(ErrorCode.INVALID_RECORD);
+
+    TableStatus status = topic.run(topic.writer);
+    outage.remove();
+
+    assertThat(status.state()).isEqualTo(TableStatus.State.FAILED);
+    assertThat(status.reason()).contains("cannot write to _barnabas_tables");
+    assertThat(topic.write().rows()).containsExactly("a", "b");
   }
 
   @Test
