@@ -1,5 +1,9 @@
 package barnabas.tables.writer;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.tables.catalog.JsonColumns;
 import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.WriterOptions;
@@ -14,13 +18,14 @@ record TableConfig(String topic, Map<String, String> values, long erasureMsMin) 
   static final long ERASURE_MS_MIN = 4 * 3_600_000L;
 
   private static final long ERASURE_MS_MAX = 7 * 86_400_000L;
+  private static final ConfigCatalogue KEYS = ConfigCatalogue.load();
 
   TableConfig(String topic, Map<String, String> values) {
     this(topic, values, ERASURE_MS_MIN);
   }
 
   long intervalMs() {
-    return Long.parseLong(text("iceberg.commit.interval.ms", "60000"));
+    return Long.parseLong(text("iceberg.commit.interval.ms"));
   }
 
   boolean keepsInexact() {
@@ -28,7 +33,7 @@ record TableConfig(String topic, Map<String, String> values, long erasureMsMin) 
   }
 
   String jsonColumns() {
-    return text(JsonColumns.CONFIG, "");
+    return text(JsonColumns.CONFIG);
   }
 
   boolean isMaintained() {
@@ -48,7 +53,7 @@ record TableConfig(String topic, Map<String, String> values, long erasureMsMin) 
   }
 
   int snapshots() {
-    return Integer.parseInt(text("iceberg.snapshots", "100"));
+    return Integer.parseInt(text("iceberg.snapshots"));
   }
 
   boolean isCompacted() {
@@ -56,46 +61,44 @@ record TableConfig(String topic, Map<String, String> values, long erasureMsMin) 
   }
 
   long deleteRetentionMs() {
-    return Long.parseLong(text("delete.retention.ms", "86400000"));
+    return Long.parseLong(text("delete.retention.ms"));
   }
 
   /// The time after which the value of a deleted or replaced row is in no file of the table.
   long erasureMs() {
-    return Math.clamp(
-        Long.parseLong(text("max.compaction.lag.ms", "" + ERASURE_MS_MAX)),
-        erasureMsMin,
-        ERASURE_MS_MAX);
+    return Math.clamp(Long.parseLong(text("max.compaction.lag.ms")), erasureMsMin, ERASURE_MS_MAX);
   }
 
   ChronoUnit timestampUnit() {
-    return ChronoUnit.valueOf(
-        text("iceberg.json.timestamp.unit", "millis").toUpperCase(Locale.ROOT));
+    return ChronoUnit.valueOf(text("iceberg.json.timestamp.unit").toUpperCase(Locale.ROOT));
   }
 
   /// Empty unless a comparison with the topic is asked for.
   String verifyToken() {
-    return text(TableStatus.Verification.CONFIG, "");
+    return text(TableStatus.Verification.CONFIG);
   }
 
   /// Whether no broker can go back to release 0.4.
   boolean isFinalized() {
-    return Boolean.parseBoolean(text(WriterOptions.FINALIZED, "false"));
+    return Boolean.parseBoolean(values.get(WriterOptions.FINALIZED));
   }
 
   String recoveries() {
-    return text(WriterOptions.RECOVERIES, "0");
+    return values.getOrDefault(WriterOptions.RECOVERIES, "0");
   }
 
   String formerIds() {
-    return text("import.former.ids", "");
+    return text("import.former.ids");
   }
 
   private String word(String key) {
-    return text(key, "auto").toLowerCase(Locale.ROOT);
+    return text(key).toLowerCase(Locale.ROOT);
   }
 
-  private String text(String key, String usual) {
+  private String text(String key) {
     String text = values.getOrDefault(key, "").strip();
-    return text.isEmpty() ? usual : text;
+    return text.isEmpty()
+        ? requireNonNullElse(requireNonNull(KEYS.topic(key), key).defaultValue(), "")
+        : text;
   }
 }
