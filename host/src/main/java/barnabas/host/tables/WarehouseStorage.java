@@ -81,7 +81,8 @@ public final class WarehouseStorage implements RemoteStorage {
       if (leftMs <= 0) {
         throw new IOException(
             "all brokers need the same iceberg.warehouse, in a bucket or a shared folder, but no writer has marked "
-                + warehouse.url());
+                + warehouse.url()
+                + "; if the marker was deleted, restart this broker, whose writer then names the file to create");
       }
       LockSupport.parkNanos(MARKER_POLL_MS * 1_000_000);
     }

@@ -14,7 +14,8 @@ class WarehouseStorageTest {
   void aBrokerClaimsOnlyAFolderThatTheWritersShare(@TempDir Path folder) throws IOException {
     try (var warehouse = Warehouse.open(folder.toString())) {
       assertThatThrownBy(() -> WarehouseStorage.requireShared(warehouse, 0))
-          .hasMessageContaining("the same iceberg.warehouse");
+          .hasMessageContaining("the same iceberg.warehouse")
+          .hasMessageContaining("if the marker was deleted");
 
       Files.createFile(folder.resolve("marker-1"));
 
