@@ -72,6 +72,21 @@ class StartCheckTest {
   }
 
   @Test
+  void warnsOfAConfigFileThatTablesWouldRefuse() throws Exception {
+    String settings = "port=0\nlog.dirs=%s\n".formatted(folder.resolve("data"));
+    Path file = folder.resolve("iceberg.properties");
+
+    for (String key : List.of("iceberg.client.config", "iceberg.catalog.config")) {
+      assertThat(check(settings + key + "=" + file)).contains("tables would not run: " + key);
+    }
+    String withCatalog = settings + "iceberg.catalog.config=" + file;
+    Files.writeString(file, "url=http://127.0.0.1");
+    assertThat(check(withCatalog)).contains("needs the property uri");
+    Files.writeString(file, "uri=http://127.0.0.1");
+    assertThat(check(withCatalog)).doesNotContain("Iceberg tables");
+  }
+
+  @Test
   void itNamesEachSettingWithItsPlaceAndWritesNothing() throws Exception {
     String reported =
         check(

@@ -29,8 +29,8 @@ public record TableSettings(ChildSettings keys) {
     return settings.fixed().getOrDefault(WAREHOUSE, "").strip().equalsIgnoreCase("off");
   }
 
-  /// Checks the namespace, and the warehouse if one is set. The default folder matters only to
-  /// users of tables. Files are not read, since they may be pipes.
+  /// Checks the namespace, the config files, and the warehouse if one is set. The default folder
+  /// matters only to users of tables.
   public List<String> warnings() {
     if (isOff(keys.settings())) {
       return List.of();
@@ -39,6 +39,12 @@ public record TableSettings(ChildSettings keys) {
       names();
       if (!keys.text(WAREHOUSE).isEmpty()) {
         warehouse();
+      }
+      if (!isPipe(CLIENT_CONFIG)) {
+        var _ = keys.file(CLIENT_CONFIG);
+      }
+      if (!isPipe(CATALOG_CONFIG)) {
+        var _ = catalog();
       }
       return List.of();
     } catch (IOException e) {
@@ -110,12 +116,22 @@ public record TableSettings(ChildSettings keys) {
         Message.Kind.SETTING,
         WriterOptions.REGISTRY,
         keys.registryClient(keys.file(CLIENT_CONFIG)));
+    add(orders, Message.Kind.SETTING, WriterOptions.CATALOG, catalog());
+    return orders;
+  }
+
+  private Map<String, String> catalog() throws IOException {
     Map<String, String> catalog = keys.file(CATALOG_CONFIG);
     if (!keys.text(CATALOG_CONFIG).isEmpty() && !catalog.containsKey("uri")) {
       throw new IOException("the file of " + CATALOG_CONFIG + " needs the property uri");
     }
-    add(orders, Message.Kind.SETTING, WriterOptions.CATALOG, catalog);
-    return orders;
+    return catalog;
+  }
+
+  /// A check must not read a pipe: it would wait for a writer, or use up the content.
+  private boolean isPipe(String key) {
+    Path file = Path.of(keys.text(key));
+    return Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file);
   }
 
   /// The catalog is in the log directory, and must not outlive the tables' files.
