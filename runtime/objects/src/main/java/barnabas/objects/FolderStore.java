@@ -46,14 +46,14 @@ record FolderStore(Path root) implements ObjectStore {
 
   @Override
   public void put(String name, Content content) throws IOException {
-    Path file = root.resolve(name);
+    Path file = resolve(name);
     Files.move(writeBeside(file, content), file, StandardCopyOption.ATOMIC_MOVE);
     syncFoldersOf(file);
   }
 
   @Override
   public void putIfAbsent(String name, ByteBuffer bytes) throws IOException {
-    Path file = root.resolve(name);
+    Path file = resolve(name);
     Path unfinished = writeBeside(file, new BufferContent(bytes));
     try {
       Files.createLink(file, unfinished);
@@ -69,16 +69,16 @@ record FolderStore(Path root) implements ObjectStore {
   @Override
   public byte[] get(String name) throws IOException {
     try {
-      return Files.readAllBytes(root.resolve(name));
+      return Files.readAllBytes(resolve(name));
     } catch (NoSuchFileException _) {
-      throw new MissingObject(root.resolve(name).toString());
+      throw new MissingObject(resolve(name).toString());
     }
   }
 
   @Override
   public void get(String name, long position, ByteBuffer target) throws IOException {
     int pieceBytes = target.isDirect() ? Integer.MAX_VALUE : PIECE_BYTES;
-    try (FileChannel channel = FileChannel.open(root.resolve(name))) {
+    try (FileChannel channel = FileChannel.open(resolve(name))) {
       for (long at = position; target.hasRemaining(); ) {
         int count =
             channel.read(
@@ -90,7 +90,7 @@ record FolderStore(Path root) implements ObjectStore {
         at += count;
       }
     } catch (NoSuchFileException _) {
-      throw new MissingObject(root.resolve(name).toString());
+      throw new MissingObject(resolve(name).toString());
     }
   }
 
@@ -100,11 +100,14 @@ record FolderStore(Path root) implements ObjectStore {
     if (Files.exists(root) && !Files.isDirectory(root)) {
       throw new StoreRefusal(root + " is not a folder", null);
     }
+    if (!contains(folder)) {
+      return sizes;
+    }
     try (Stream<Path> files = Files.list(root.resolve(folder))) {
       // A file that is renamed meanwhile has the length 0.
       files.forEach(file -> sizes.put(String.valueOf(file.getFileName()), file.toFile().length()));
       return sizes;
-    } catch (NoSuchFileException | NotDirectoryException | InvalidPathException _) {
+    } catch (NoSuchFileException | NotDirectoryException _) {
       return sizes;
     } catch (UncheckedIOException e) {
       throw requireNonNull(e.getCause());
@@ -113,7 +116,7 @@ record FolderStore(Path root) implements ObjectStore {
 
   @Override
   public void delete(String name) throws IOException {
-    Path file = root.resolve(name);
+    Path file = resolve(name);
     if (Files.deleteIfExists(file)) {
       syncDeletions(folderOf(file));
     }
@@ -124,8 +127,8 @@ record FolderStore(Path root) implements ObjectStore {
   public void delete(List<String> names) throws IOException {
     Set<Path> folders = new HashSet<>();
     for (String name : names) {
-      Files.deleteIfExists(root.resolve(name));
-      folders.add(folderOf(root.resolve(name)));
+      Files.deleteIfExists(resolve(name));
+      folders.add(folderOf(resolve(name)));
     }
     for (Path folder : folders) {
       syncDeletions(deleteEmpty(folder));
@@ -134,6 +137,22 @@ record FolderStore(Path root) implements ObjectStore {
 
   @Override
   public void close() {}
+
+  /// A name may come from a damaged or crafted object, such as a manifest.
+  private Path resolve(String name) throws IOException {
+    if (!contains(name)) {
+      throw new IOException(name + " is not a name within " + root);
+    }
+    return root.resolve(name);
+  }
+
+  private boolean contains(String name) {
+    try {
+      return root.resolve(name).normalize().startsWith(root.normalize());
+    } catch (InvalidPathException _) {
+      return false;
+    }
+  }
 
   /// @return a synced temporary file in the same folder
   private Path writeBeside(Path file, Content content) throws IOException {

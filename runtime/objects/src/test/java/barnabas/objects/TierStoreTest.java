@@ -1,9 +1,11 @@
 package barnabas.objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,6 +51,23 @@ class TierStoreTest {
   @Test
   void listingAFolderWithAnIllegalNameReturnsNothing() throws IOException {
     assertThat(new FolderStore(folder).list("da\0ta/")).isEmpty();
+  }
+
+  @Test
+  void noNameLeadsOutOfAFolder() throws IOException {
+    Path outside = Files.writeString(folder.resolve("outside"), "kept");
+    var store = new FolderStore(Files.createDirectory(folder.resolve("inner")));
+
+    for (String name : List.of("../outside", outside.toString(), "out\0side")) {
+      assertThatIOException().isThrownBy(() -> store.get(name));
+      assertThatIOException().isThrownBy(() -> store.get(name, 0, 1));
+      assertThatIOException().isThrownBy(() -> store.put(name, ByteBuffer.allocate(1)));
+      assertThatIOException().isThrownBy(() -> store.delete(name));
+      assertThatIOException().isThrownBy(() -> store.delete(List.of(name)));
+    }
+
+    assertThat(store.list("../")).isEmpty();
+    assertThat(outside).hasContent("kept");
   }
 
   private static Map<String, Long> list(TierStore store) throws IOException {
