@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// A broker behind a proxy that hides some of its APIs, like a hosted service, or damages records.
+/// A broker behind a proxy that hides some of its APIs, like a hosted service, or damages or loses
+/// records.
 public final class ProxiedBroker implements AutoCloseable {
   private static final short FETCH = 1;
   private static final short API_VERSIONS = 18;
@@ -36,6 +37,9 @@ public final class ProxiedBroker implements AutoCloseable {
   /// Whether the next fetch fails, as in Kafka when its remote storage does.
   public final AtomicBoolean failsFetch = new AtomicBoolean();
 
+  /// Whether the next response with the [#damagedText] ends its connection instead.
+  public final AtomicBoolean losesResponse = new AtomicBoolean();
+
   private final ServerSocket proxy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final Set<Integer> hiddenKeys;
   private final int brokerPort;
@@ -50,7 +54,9 @@ public final class ProxiedBroker implements AutoCloseable {
                 "listeners",
                 "PLAINTEXT://127.0.0.1:" + brokerPort,
                 "advertised.listeners",
-                "PLAINTEXT://" + address()));
+                "PLAINTEXT://" + address(),
+                "group.share.min.record.lock.duration.ms",
+                "1000"));
     Thread.startVirtualThread(this::serve);
   }
 
@@ -78,7 +84,10 @@ public final class ProxiedBroker implements AutoCloseable {
           response.putShort(FETCH_ERROR_POSITION, ErrorCode.UNKNOWN_SERVER_ERROR.code());
         }
         int position = new String(response.array(), ISO_8859_1).indexOf(damagedText);
-        if (position > 0) {
+        if (position > 0 && losesResponse.getAndSet(false)) {
+          damagedText = "";
+          return;
+        } else if (position > 0) {
           response.array()[position] ^= 1;
         }
         client.getOutputStream().write(response.array());

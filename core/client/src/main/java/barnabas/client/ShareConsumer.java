@@ -101,6 +101,12 @@ public final class ShareConsumer {
     return assigned;
   }
 
+  /// How long the records of a lost session may stay locked; 0 if it has lost none. A group that
+  /// orders keys does not release them earlier.
+  public int lostLockMs() {
+    return sessions.values().stream().mapToInt(ShareSession::lostLockMs).max().orElse(0);
+  }
+
   /// Waits for records. Only one poll may wait at a time.
   ///
   /// @param recordsMax lowers `max.poll.records`

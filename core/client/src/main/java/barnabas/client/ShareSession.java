@@ -43,6 +43,7 @@ final class ShareSession {
   private int number;
   private int epoch = OPENS;
   private int failures;
+  private int lockMs;
   private boolean busy;
   private boolean backlog = true;
 
@@ -83,6 +84,11 @@ final class ShareSession {
   /// Whether the session that a record came by still exists.
   boolean isSourceOf(AcquiredRecord record) {
     return record.source().number() == number;
+  }
+
+  /// The duration of a lock if an earlier session has failed, or else 0.
+  int lostLockMs() {
+    return number == 0 ? 0 : lockMs;
   }
 
   /// Whether a fetch could be sent now, and would probably get records at once.
@@ -243,7 +249,8 @@ final class ShareSession {
     }
     boolean troubled = false;
     boolean acquired = false;
-    long halfLockNanos = cluster.loop().nanos() + response.acquisitionLockTimeoutMs() * 500_000L;
+    lockMs = response.acquisitionLockTimeoutMs();
+    long halfLockNanos = cluster.loop().nanos() + lockMs * 500_000L;
     for (var topic : response.responses()) {
       var source = new AcquiredRecord.Source(brokerId, began, topic.topicId(), halfLockNanos);
       for (ShareFetchResponse.PartitionData each : topic.partitions()) {

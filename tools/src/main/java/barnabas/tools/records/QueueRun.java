@@ -84,7 +84,7 @@ record QueueRun(
         }
         progressNanos = backlog.position() == position ? progressNanos : System.nanoTime();
         position = backlog.position();
-        failIfStalled(backlog, progressNanos);
+        failIfStalled(consumer, backlog, progressNanos);
       }
       if (defers && done == 0 && !records.isEmpty()) {
         deadlineNanos = lastPollNanos(records.getFirst());
@@ -126,8 +126,10 @@ record QueueRun(
         admin, settings.groupId(), new QueueBacklog.Member(consumer.memberId(), own, held));
   }
 
-  private void failIfStalled(QueueBacklog backlog, long progressNanos) {
-    if (System.nanoTime() - progressNanos > settings.client().apiTimeoutMs() * 1_000_000L) {
+  private void failIfStalled(ShareConsumer consumer, QueueBacklog backlog, long progressNanos) {
+    int lostLockMs = loop.await(promise -> promise.complete(consumer.lostLockMs()));
+    long waitMsMax = settings.client().apiTimeoutMs() + lostLockMs;
+    if (System.nanoTime() - progressNanos > waitMsMax * 1_000_000L) {
       throw new ToolFailure(
           backlog.partitions().isEmpty()
               ? "the queue's coordinator, or the leaders of its partitions, can't be reached"

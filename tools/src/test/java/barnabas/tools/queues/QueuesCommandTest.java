@@ -4,10 +4,12 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.tools.Broker;
+import barnabas.tools.ProxiedBroker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -203,6 +205,26 @@ class QueuesCommandTest {
     assertThat(run.out().lines()).containsExactly("a");
     assertThat(run.code()).isOne();
     assertThat(run.err()).contains("share.record.lock.duration.ms");
+  }
+
+  @Test
+  void aRunWaitsForTheLocksOfItsLostConnection(@TempDir Path own) throws Exception {
+    try (var proxied = new ProxiedBroker(own, Set.of())) {
+      Broker lossy = proxied.broker;
+      lossy.run("topics create t --partitions 1".split(" ")).done();
+      lossy.input("first\n", "produce", "t").done();
+      lossy.run("queues set q --from earliest --order-by-key --lock 8s".split(" ")).done();
+      lossy.run("consume t --queue q --follow -n 1".split(" ")).done();
+      lossy.input("lost once\n", "produce", "t").done();
+      proxied.losesResponse.set(true);
+      proxied.damagedText = "lost once";
+
+      var run = lossy.run("consume t --queue q -X default.api.timeout.ms=5000".split(" "));
+
+      assertThat(run.code()).as(run.err()).isZero();
+      assertThat(run.out().lines()).containsExactly("lost once");
+      assertThat(proxied.losesResponse).isFalse();
+    }
   }
 
   @Test
