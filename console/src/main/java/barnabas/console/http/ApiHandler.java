@@ -70,6 +70,9 @@ public final class ApiHandler {
       run(match.target(), call, exchange);
     } catch (ToolFailure failure) {
       throw ApiError.of(failure);
+    } catch (IllegalStateException e) {
+      // A stop fails the calls that the running requests wait for.
+      throw clients.isClosed() ? ApiError.unavailable("The broker is stopping.") : e;
     }
   }
 

@@ -146,6 +146,10 @@ public final class Clients implements AutoCloseable {
     return alive.isDone();
   }
 
+  public boolean isClosed() {
+    return closing;
+  }
+
   @Override
   public void close() {
     closing = true;
