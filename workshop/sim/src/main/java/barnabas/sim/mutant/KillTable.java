@@ -38,18 +38,21 @@ public record KillTable(
 
   /// The same from several starts and without known seeds, to see how many seeds it takes.
   public static KillTable of(String filter, int starts) {
-    if (Safeguards.all().stream().noneMatch(selection(filter))) {
-      throw new IllegalArgumentException("no mutant matches " + filter);
-    }
     List<Long> seeds = LongStream.range(0, starts).map(i -> i * APART).boxed().toList();
     return new KillTable(selection(filter), seeds, SEEDS_MAX, Map.of());
   }
 
   private static Predicate<Safeguard> selection(String filter) {
-    return filter.matches("[1-9]/[1-9]")
-        ? each ->
-            Math.floorMod(each.name().hashCode(), filter.charAt(2) - '0') == filter.charAt(0) - '1'
-        : each -> each.name().contains(filter);
+    Predicate<Safeguard> selection =
+        filter.matches("[1-9]/[1-9]")
+            ? each ->
+                Math.floorMod(each.name().hashCode(), filter.charAt(2) - '0')
+                    == filter.charAt(0) - '1'
+            : each -> each.name().contains(filter);
+    if (Safeguards.all().stream().noneMatch(selection)) {
+      throw new IllegalArgumentException("no mutant matches " + filter);
+    }
+    return selection;
   }
 
   /// The seeds of `known-seeds.txt`, by the names of their safeguards.

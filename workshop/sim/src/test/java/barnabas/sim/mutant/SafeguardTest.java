@@ -1,6 +1,7 @@
 package barnabas.sim.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,11 @@ final class SafeguardTest {
     // Without seeds, every mutant survives.
     assertThat(new KillTable(first::equals, List.of(0L), 0, Map.of()).print(System.out)).isFalse();
     assertThat(new KillTable(first::equals, List.of(0L), 0, listed).print(System.out)).isTrue();
+  }
+
+  @Test
+  void aFilterThatSelectsNoMutantIsRefused() {
+    assertThatIllegalArgumentException().isThrownBy(() -> KillTable.of("4/3"));
   }
 
   @Test
