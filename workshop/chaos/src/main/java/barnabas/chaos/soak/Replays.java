@@ -23,7 +23,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /// Reads topics, backups and tables from their start, and compares them with the [Source].
-record Replays(SoakCluster cluster, Source source) {
+record Replays(SoakCluster cluster, Source source, Report report) {
   /// About three minutes, which include the time of reading a table.
   private static final int LAG_RECORDS_MAX = 1_800;
 
@@ -132,6 +132,7 @@ record Replays(SoakCluster cluster, Source source) {
         if (attempt == RESTORES_MAX) {
           throw new Violation("each backup restores", e.toString());
         }
+        report.retry("restore", e);
         Pause.ms(20_000);
       }
     }

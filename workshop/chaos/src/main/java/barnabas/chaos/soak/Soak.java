@@ -46,7 +46,7 @@ public final class Soak {
     startCopies(rounds, cluster, source, turnovers);
     rounds.awaitRounds(Rounds.nowMs());
     report.print("records flow, and the clock starts");
-    startOtherWorkloads(rounds, cluster, source, turnovers);
+    startOtherWorkloads(rounds, cluster, source, turnovers, report);
     var faults = new Faults(cluster, rounds, report, turnovers, new Random(seed));
     long startMs = Rounds.nowMs();
     long lengthMs = minutes * 60_000L;
@@ -99,9 +99,9 @@ public final class Soak {
   }
 
   private static void startOtherWorkloads(
-      Rounds rounds, SoakCluster cluster, Source source, Turnovers turnovers) {
+      Rounds rounds, SoakCluster cluster, Source source, Turnovers turnovers, Report report) {
     rounds.start("queue", 30, new QueueWorkload(cluster, source)::catchUp);
-    var replays = new Replays(cluster, source);
+    var replays = new Replays(cluster, source, report);
     rounds.start("retention", 50, () -> replays.retained(Source.NUMBERS));
     rounds.start("tiers", 55, () -> replays.retained(Source.TIERED));
     Source.COMPACTED.forEach(topic -> rounds.start(topic, 65, () -> replays.compacted(topic)));
