@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -44,13 +45,15 @@ public final class Main {
       throws IOException, InterruptedException {
     Path corpus = Files.createDirectories(Path.of("target", "corpus", target.toString()));
     Files.createDirectories(target.found());
+    Path artifacts = Files.createTempDirectory(Path.of("target"), target + "-artifacts-");
     Path log = Path.of("target", target + ".log").toAbsolutePath();
     int exitCode =
-        new ProcessBuilder(command(target, corpus, seconds))
+        new ProcessBuilder(command(target, corpus, artifacts, seconds))
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start()
             .waitFor();
+    keep(artifacts, target.found());
     String said = Files.readString(log, ISO_8859_1);
     List<String> findings =
         said.lines().filter(line -> line.startsWith("== Java Exception")).toList();
@@ -65,7 +68,18 @@ public final class Main {
     return holds;
   }
 
-  private static List<String> command(Targets target, Path corpus, long seconds) {
+  /// Jazzer also saves its current input as a crash when a signal ends it. A time limit or Ctrl-C
+  /// ends this process too, so such an input stays in `target`.
+  private static void keep(Path artifacts, Path found) throws IOException {
+    try (Stream<Path> inputs = Files.list(artifacts)) {
+      for (Path input : inputs.toList()) {
+        Files.move(input, found.resolve(input.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
+    Files.delete(artifacts);
+  }
+
+  private static List<String> command(Targets target, Path corpus, Path artifacts, long seconds) {
     return List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-Xmx" + MEMORY,
@@ -86,7 +100,7 @@ public final class Main {
         "--disabled_hooks=com.code_intelligence.jazzer.sanitizers.RegexInjection",
         "--keep_going=" + FINDINGS_MAX,
         "--reproducer_path=target",
-        "-artifact_prefix=" + target.found() + "/",
+        "-artifact_prefix=" + artifacts + "/",
         "-max_total_time=" + seconds,
         "-max_len=" + INPUT_BYTES_MAX,
         "-timeout=" + INPUT_SECONDS_MAX,
