@@ -6,7 +6,11 @@
   <condition property="bundled">
     <and>
       <isset property="unpacked"/>
-      <uptodate targetfile="${web.bundle}/main.js"><srcfiles dir="${main}" includes="web/** bundle.xml"/></uptodate>
+      <uptodate targetfile="${web.bundle}/main.js">
+        <srcfiles dir="${main}" includes="web/** bundle.xml"/>
+        <!-- A folder's time shows that a file was deleted or renamed. -->
+        <srcresources><dirset dir="${main}" includes="web/**"/></srcresources>
+      </uptodate>
     </and>
   </condition>
 
