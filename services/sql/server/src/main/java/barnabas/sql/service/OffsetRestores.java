@@ -77,6 +77,8 @@ final class OffsetRestores {
       pending.remove(id);
     } catch (SqlRefusal e) {
       LOG.warn("query {} and those that wait for it cannot start yet: {}", id, e.getMessage());
+    } catch (RuntimeException e) {
+      LOG.error("cannot restore the offsets of query {}; trying again", id, e);
     }
   }
 }

@@ -20,6 +20,10 @@ record QueryOffsets(Topics topics) {
 
   /// Commits where a new query begins, so that a join of its result waits for it from now on.
   void announce(QueryEntry query) {
+    topics.commit(Job.group(query.job().id()), starts(query));
+  }
+
+  private Map<TopicPartition, Long> starts(QueryEntry query) {
     Map<TopicPartition, Long> offsets = new TreeMap<>();
     query
         .parsed()
@@ -29,7 +33,7 @@ record QueryOffsets(Topics topics) {
     query.job().starts().stream()
         .map(Position::parse)
         .forEach(each -> offsets.computeIfPresent(each.partition(), (_, _) -> each.offset()));
-    topics.commit(Job.group(query.job().id()), offsets);
+    return offsets;
   }
 
   /// Commits the offsets again, so that they do not expire.
@@ -54,8 +58,12 @@ record QueryOffsets(Topics topics) {
   /// @throws SqlRefusal after a temporary failure
   void restore(QueryEntry query, BooleanSupplier stopped) {
     try {
-      if (!Topics.await(renew(query.job().id(), stopped)) && stopped.getAsBoolean()) {
-        announce(query);
+      if (!Topics.await(renew(query.job().id(), stopped))) {
+        // This may wait for an offline partition, while a user terminates the query.
+        Map<TopicPartition, Long> starts = starts(query);
+        if (stopped.getAsBoolean()) {
+          topics.commit(Job.group(query.job().id()), starts);
+        }
       }
     } catch (SqlRefusal e) {
       if (e.kind() == SqlRefusal.Kind.UNAVAILABLE) {

@@ -150,7 +150,7 @@ class QueryGraphTest {
   }
 
   @Test
-  void aJoinDoesNotWaitForAReaderThatHasTheIdOfItsFormerWriter() {
+  void aJoinDoesNotWaitForANewQueryThatReusesTheIdOfItsTerminatedWriter() {
     createStreams("d");
     sql.run("INSERT INTO d WITH (QUERY_ID='LINK') SELECT * FROM s");
     sql.run("CREATE STREAM second AS " + STREAM_JOIN.formatted("d"));
