@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Map;
 
 /// Training run for the JVM's ahead-of-time cache. At build time, the launcher runs a broker, some
-/// commands and a cluster's fail-over in one process. The JVM records which classes are loaded and
-/// linked, and which methods are compiled.
+/// commands, a restart and a cluster's fail-over in one process. The JVM records which classes are
+/// loaded and linked, and which methods are compiled.
 public final class TrainingRun {
 
   /// None has `--json`: a broker loads every class in the cache, and needs no Jackson.
@@ -43,7 +43,7 @@ public final class TrainingRun {
   /// large request.
   private static final int PARTITIONS = 3_000;
 
-  /// Takes one argument: the data directory, which the broker creates. The cluster's is beside it.
+  /// Takes one argument: the data directory, which the broker creates. Further ones are beside it.
   public static void main(String[] args) throws IOException {
     int port = LocalNodes.freePort();
     String address = "127.0.0.1:" + port;
@@ -60,13 +60,27 @@ public final class TrainingRun {
       code |= Main.run(terminal, (command + " -b " + address).split(" "));
     }
     try {
+      restart(Path.of(args[0] + "-restarted"));
       failOver(Path.of(args[0] + "-cluster"));
     } catch (IOException | StartRefused | RuntimeException cause) {
-      System.err.println("the cache lacks the fail-over of a cluster: " + cause);
+      System.err.println("the cache lacks a restart or a fail-over: " + cause);
     }
     // The metadata log is too short for a snapshot.
     EventCodec.pieces(ClusterImage.EMPTY, 0).forEach(EventCodec::decode);
     System.exit(code);
+  }
+
+  /// Most starts find data, and run the code of recovery, which a first start does not.
+  private static void restart(Path folder) throws IOException, StartRefused {
+    for (int run = 0; run < 2; run++) {
+      LocalNodes node = LocalNodes.of(1, 0);
+      Server server = Server.start(node, folder, Map.of(), System.err::println).getFirst();
+      try (Cluster cluster = Cluster.of(Map.of("bootstrap.servers", node.bootstrapServers()));
+          Producer producer = cluster.producer()) {
+        producer.send(record(0)).join();
+      }
+      server.stop();
+    }
   }
 
   /// Writes to each of many partitions, before and after a node has gone.
