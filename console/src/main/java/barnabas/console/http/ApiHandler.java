@@ -71,7 +71,7 @@ public final class ApiHandler {
     } catch (ToolFailure failure) {
       throw ApiError.of(failure);
     } catch (IllegalStateException e) {
-      // A stop fails the calls that the running requests wait for.
+      // A stopping broker closes the clients, so a request that waits for one gets this exception.
       throw clients.isClosed() ? ApiError.unavailable("The broker is stopping.") : e;
     }
   }

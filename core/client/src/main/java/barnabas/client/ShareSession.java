@@ -86,7 +86,8 @@ final class ShareSession {
     return record.source().number() == number;
   }
 
-  /// The duration of a lock if an earlier session has failed, or else 0.
+  /// How long the records of a failed session may stay locked: the broker's lock duration, or 0 if
+  /// no session has failed.
   int lostLockMs() {
     return number == 0 ? 0 : lockMs;
   }

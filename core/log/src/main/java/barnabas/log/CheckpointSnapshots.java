@@ -48,11 +48,13 @@ public final class CheckpointSnapshots {
     return checkpointed;
   }
 
-  /// The next checkpoint entry of a replicated log, with the offsets that only replication needs.
-  public Checkpoint.Entry replicatedEntry() {
-    return checkpointed
-        .withCommittedOffset(Math.min(state.offsets().committed(), checkpointed.durableEnd()))
-        .withPurgedOffset(state.purgedOffset());
+  /// The log's entry for the next checkpoint: the last one, with the offsets that can change
+  /// without an append.
+  public Checkpoint.Entry nextEntry() {
+    Checkpoint.Entry entry = checkpointed.withPurgedOffset(state.purgedOffset());
+    return state.listener().isReplicated()
+        ? entry.withCommittedOffset(Math.min(state.offsets().committed(), entry.durableEnd()))
+        : entry;
   }
 
   /// A recent offset, at most `limit`, at which the producer state was empty.

@@ -116,10 +116,11 @@ final class LogChanges {
     }
   }
 
-  /// The limit for the start offset while the producer state can't be stored. After a crash, that
-  /// state can be rebuilt only from synced batches. And if the state lacks damaged batches, a
-  /// replica must keep those batches, or it would forget in a crash that it must fetch their
-  /// producers.
+  /// How far the start offset may advance while a full disk prevents storing the producer state. It
+  /// stays within the synced batches, since only those can rebuild that state after a crash. If the
+  /// state was rebuilt without some unreadable batches, a replicated log also stops before its
+  /// first damage. After a crash, that damage is the only sign that producers must be fetched from
+  /// another replica.
   private long replayableOffset() {
     long synced = state.offsets().synced();
     return state.producers().missed() instanceof Damage missed && state.listener().isReplicated()

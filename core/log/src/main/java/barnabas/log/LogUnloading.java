@@ -77,8 +77,7 @@ record LogUnloading(
             .checkpointed()
             .withStartOffset(offsets.start())
             .withDurableEnd(offsets.end())
-            .withCommittedOffset(offsets.committed())
-            .withPurgedOffset(state.purgedOffset()),
+            .withCommittedOffset(offsets.committed()),
         state.metadata().journalFloor(),
         segments.sizeBytes(),
         segments.count(),

@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the log operations that leaders and followers use.
@@ -61,8 +62,10 @@ final class ReplicatedLogTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void thePurgedOffsetSurvivesTheLossOrAnOlderCopyOfItsFile(boolean lost) throws IOException {
+  @CsvSource({"true, true", "false, true", "true, false"})
+  void thePurgedOffsetSurvivesTheLossOrAnOlderCopyOfItsFile(boolean lost, boolean replicated)
+      throws IOException {
+    w.replicated = replicated;
     String file = LogWorld.LOG.folderName() + "/" + PurgedFile.NAME;
     w.appendSynced("a", "b", "c");
     w.onLoop(() -> w.log.notePurged(1));

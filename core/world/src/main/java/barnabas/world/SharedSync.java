@@ -15,6 +15,16 @@ public interface SharedSync {
   /// may be added afterwards, for another call.
   void finish(List<String> folders) throws IOException;
 
+  /// The failure of a sync of a whole file system. The lost write may be another program's, so a
+  /// caller may write its files again and sync them one by one.
+  final class WriteLost extends IOException {
+    private static final long serialVersionUID = 1;
+
+    public WriteLost() {
+      super("a write to the file system has failed; the kernel's log has the cause");
+    }
+  }
+
   /// Syncs each file when it is added. That sync can't wait until the file is closed: Linux may
   /// report a failed write only to a descriptor that was open at the time.
   static SharedSync immediate(Folder folder) {

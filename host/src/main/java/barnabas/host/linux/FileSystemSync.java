@@ -5,6 +5,7 @@ import static barnabas.host.linux.CLibrary.link;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.util.Objects.requireNonNull;
 
+import barnabas.world.SharedSync;
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.invoke.MethodHandle;
@@ -47,7 +48,7 @@ final class FileSystemSync {
   synchronized void sync() throws IOException {
     failed = failed || call(requireNonNull(syncfs), descriptor) != 0;
     if (failed) {
-      throw new IOException("syncfs has failed: a write to the file system was lost; see dmesg");
+      throw new SharedSync.WriteLost();
     }
   }
 
@@ -67,6 +68,10 @@ final class FileSystemSync {
     }
     descriptor = opened;
     Cleaner.create().register(this, () -> close(close, opened));
+    // The first call also reports any earlier error that no program has seen.
+    if (call(linked, opened) != 0 && call(linked, opened) != 0) {
+      throw new IOException("syncfs fails");
+    }
     return linked;
   }
 

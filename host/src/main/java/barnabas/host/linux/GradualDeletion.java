@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 /// Unlinks a large file immediately and frees its space gradually. Used by the threads of one
 /// directory.
 ///
-/// A file system that discards freed space can delay every sync by a millisecond per MB. A file is
-/// freed at once if the disk is nearly full or too many files are waiting. A file that still has
-/// readers is not truncated.
+/// On a file system that discards freed space, each freed MB can delay syncs by a millisecond. So
+/// the unlinked file stays open, and is truncated in steps. It is freed at once instead if the disk
+/// is nearly full or too many files are waiting. A file that still has readers is not truncated.
 ///
 /// @param background runs one task after the other
 record GradualDeletion(Executor background) {

@@ -6,6 +6,7 @@ import barnabas.world.Disk;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import barnabas.world.ResourceExhaustion;
+import barnabas.world.SharedSync;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -75,7 +76,9 @@ final class CreationQueue {
   private void failed(List<Wanted> batch, IOException cause) {
     boolean retries =
         batch.size() > 1
-            && (ResourceExhaustion.causedBy(cause) || cause instanceof LogCreation.LogExists);
+            && (ResourceExhaustion.causedBy(cause)
+                || cause instanceof LogCreation.LogExists
+                || cause instanceof SharedSync.WriteLost);
     if (retries) {
       retried.addAll(batch);
     }

@@ -69,10 +69,8 @@ final class RegistryCheckpoint {
   private Map<LogId, Checkpoint.Entry> entries() {
     Map<LogId, Checkpoint.Entry> entries = new TreeMap<>();
     for (PartitionLog log : registry.logs()) {
-      if (log.isReplicated()) {
-        entries.put(log.id(), log.segmented().snapshots().replicatedEntry());
-      } else if (taken.contains(log.id())) {
-        entries.put(log.id(), log.segmented().snapshots().checkpointed());
+      if (log.isReplicated() || log.purgedOffset() > 0 || taken.contains(log.id())) {
+        entries.put(log.id(), log.segmented().snapshots().nextEntry());
       }
     }
     return entries;

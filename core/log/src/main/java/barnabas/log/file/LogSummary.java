@@ -128,7 +128,7 @@ public record LogSummary(
     long purgedOffset = in.int64();
     long compactionDueMs = in.int64();
     int compactionHash = in.int32();
-    Checkpoint.Entry entry = Checkpoint.Entry.read(version, in);
+    Checkpoint.Entry entry = Checkpoint.Entry.read(version, in).withPurgedOffset(purgedOffset);
     if (sizeBytes < 0
         || (small && sizeBytes > SummaryFile.SMALL_BYTES_MAX)
         || entry.startOffset() < 0
@@ -164,6 +164,7 @@ public record LogSummary(
     out.int64(purgedOffset);
     out.int64(compactionDueMs);
     out.int32(compactionHash);
-    entry.write(version, out);
+    // The slot has the purged offset in a field of its own.
+    entry.withPurgedOffset(0).write(version, out);
   }
 }

@@ -6,10 +6,10 @@
 /// not scan. [SummaryFile] stores a *slot* for each unloaded log, and a *cell* of 4 KiB with the
 /// batches of each log that has no folder yet.
 ///
-/// A segment holds only batches, and is indexed in *blocks*: runs of whole batches of about 64 KiB.
-/// One entry of 32 bytes in the [BlockTable] is a block's offset index, time index and checksum, so
-/// a segment of 1 GiB has about 512 KiB of index. [SegmentScan] rebuilds the index from the
-/// batches.
+/// A segment holds only batches, and is indexed in *blocks*: runs of whole batches of at least 64
+/// KiB. One entry of 32 bytes in the [BlockTable] is a block's offset index, time index and
+/// checksum, so a segment of 1 GiB has at most 512 KiB of index. [SegmentScan] rebuilds the index
+/// from the batches.
 ///
 /// ```
 /// segment     | block 0      | block 1      | block 2      | open block

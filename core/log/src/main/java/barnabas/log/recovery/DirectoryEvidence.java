@@ -14,6 +14,8 @@ import barnabas.log.journal.JournalDamage;
 import barnabas.log.journal.JournalFormat;
 import barnabas.log.journal.JournalFrame;
 import barnabas.log.journal.JournalReplay;
+import barnabas.record.RecordBatch;
+import barnabas.record.RecordBatches;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -104,6 +106,13 @@ final class DirectoryEvidence {
       return false;
     }
     log.durableEnd = Math.max(log.durableEnd, frame.durableEnd());
+    // A frame that leaves no gap is durable with all that precedes it, so it may have been
+    // acknowledged although no later frame says so.
+    if (frame.baseOffset() <= log.durableEnd) {
+      for (RecordBatch batch : RecordBatches.in(payload.duplicate())) {
+        log.durableEnd = Math.max(log.durableEnd, batch.nextOffset());
+      }
+    }
     return frame.segmentBaseOffset() > log.point.segmentBase()
         || (frame.segmentBaseOffset() == log.point.segmentBase()
             && frame.position() + frame.length() > log.point.position());

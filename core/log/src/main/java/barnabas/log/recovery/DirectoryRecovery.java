@@ -162,7 +162,7 @@ public final class DirectoryRecovery {
     LogMetadata.confirm(
         folder,
         decided.stream().filter(each -> each.plan.confirmsFacts()).map(Decided::log).toList());
-    SharedSync syncs = folder.shareSyncs(logs.size());
+    SharedSync syncs = folder.shareSyncs(evidence.isCleanStop() ? 0 : logs.size());
     List<RecoveredLog> recovered =
         folder.map(
             decided,

@@ -33,7 +33,8 @@ record LogEvidence(LogSources sources, Directory directory, Journal journal, Log
 
   /// The evidence in the journal's groups from the log's journal floor on.
   ///
-  /// @param durableEnd the offsets before it were acknowledged; 0 if the journal does not say
+  /// @param durableEnd the offsets before it were durable, and may have been acknowledged; 0 if the
+  ///   journal does not say
   /// @param damagedFrames synced frames that are unreadable, and whose offsets must not be assigned
   ///   again; in their order
   record Journal(long durableEnd, List<DamagedFrame> damagedFrames) {

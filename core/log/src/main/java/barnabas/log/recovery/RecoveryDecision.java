@@ -73,7 +73,7 @@ final class RecoveryDecision {
     return entryLost && (evidence.directory().cleanStop() || evidence.journal().durableEnd() == 0);
   }
 
-  /// The highest offset that any source shows as acknowledged.
+  /// The offset after the last record that any source shows as acknowledged.
   private static long acknowledgedEnd(
       LogEvidence evidence, LogMetadata facts, RecoveryPoint point, NavigableSet<Long> segments) {
     long end = Math.max(facts.startOffset(), point.offset());

@@ -80,8 +80,8 @@ record RecoveryPlan(
     return !repairs.isEmpty() && repairs.getFirst().action == Action.CONFIRM_FACTS;
   }
 
-  /// The offsets that are lost because the log's first segments are missing, which the file names
-  /// alone show. Null if no segment is missing at the start.
+  /// The offsets from the start offset to the first remaining segment, or to the acknowledged end
+  /// if no segment remains. Null if there is no such gap.
   @Nullable Damage missingStart() {
     long first = segments.isEmpty() ? acknowledgedEnd : segments.first();
     return first > facts.startOffset()

@@ -32,8 +32,8 @@ final class SummaryRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(SummaryRecovery.class);
   private static final int LOGS_AT_ONCE = 2_048;
 
-  /// The most logs with a missing cell that get a folder, and are reported as damaged, during the
-  /// start. Any further logs are found at their next use or scrub.
+  /// If `small-logs` is missing or cut short, a start gives at most this many of the affected logs
+  /// a folder, and reports their damage. The others are found at their next use or scrub.
   private static final int CHECKED_MAX = 100;
 
   private final Folder folder;
@@ -128,7 +128,9 @@ final class SummaryRecovery {
   /// The end of a small log's acknowledged offsets according to the journal; 0 if it does not say.
   long durableEnd(LogId log) {
     List<Frame> replayed = numbers.get(log) instanceof Integer number ? frames.get(number) : null;
-    return replayed == null ? 0 : replayed.getLast().durableEnd;
+    return replayed == null
+        ? 0
+        : replayed.stream().mapToLong(frame -> frame.durableEnd).max().orElse(0);
   }
 
   /// Notes that a log has a folder, and returns its slot if it has one.

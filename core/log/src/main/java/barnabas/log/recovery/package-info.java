@@ -36,15 +36,16 @@
 ///    applies.
 /// 3. If the file names offsets or positions, a rule for a truncation (`LogTruncation`) and for an
 ///    emptied log (`LogRestart`).
-/// 4. A copy in `MoveAccess` when the log moves to another directory, and a check in
-///    `LogInspection.faults`.
+/// 4. A copy in `MoveAccess` when the log moves to another directory, a check of its version in
+///    `LogRecovery.run`, and one of its damage in `LogInspection.faults`.
 ///
 /// **A new kind of file in the directory itself** is read in `DirectoryEvidence`, and changed in
 /// `DirectoryRecovery`. `DirectoryFormat` checks its version, and the command's `FolderCheck` must
 /// know its name.
 ///
 /// Either kind is listed in docs/format/log.md and versions.md. `DamagedNodeTest` damages each
-/// listed kind in every way, and fails until its `UsedDisks` has such a file.
+/// listed kind in every way, and fails until its `UsedDisks` has such a file. `FormatTest` and
+/// `UnknownVersionTest` list the kinds too.
 ///
 /// Everything here runs in disk tasks.
 @org.jspecify.annotations.NullMarked

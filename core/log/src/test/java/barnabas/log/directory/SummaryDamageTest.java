@@ -145,6 +145,15 @@ class SummaryDamageTest extends UnloadFixture {
   }
 
   @Test
+  void anInspectionShowsASmallLogWhoseSlotIsDamaged() throws IOException {
+    stoppedWith("a", "b");
+    w.medium().flipBit(SummaryFile.NAME, 40, 0);
+
+    assertThat(w.<Long>onDisk(f -> new LogInspection(f).expectedRecovery(LOG).acknowledgedEnd()))
+        .isEqualTo(2);
+  }
+
+  @Test
   void aLogThatWasBeingSetAsideAtACrashIsNotMissing() {
     crowdedWith("a", LARGE);
     unload();

@@ -444,7 +444,7 @@ public final class HostDisk implements Disk {
     owner.runOrPost(() -> outcome.done(value));
   }
 
-  /// Java's message for a denied access is only the file name.
+  /// Java's message for a denied access, a missing file and the like is only the file name.
   private static IOException withClearMessage(IOException e) {
     if (!(e instanceof FileSystemException bare) || bare.getReason() != null) {
       return e;
