@@ -77,7 +77,8 @@ record LogUnloading(
             .checkpointed()
             .withStartOffset(offsets.start())
             .withDurableEnd(offsets.end())
-            .withCommittedOffset(offsets.committed()),
+            .withCommittedOffset(offsets.committed())
+            .withPurgedOffset(state.purgedOffset()),
         state.metadata().journalFloor(),
         segments.sizeBytes(),
         segments.count(),

@@ -11,7 +11,7 @@ public interface SharedSync {
   /// when [#finish] returns. The steps of [Folder#map] may call this method concurrently.
   void add(DiskFile file) throws IOException;
 
-  /// Makes the added files durable, and also the names in these folders, in no order. More files
+  /// Makes the added files durable, and also the names in these folders, in any order. More files
   /// may be added afterwards, for another call.
   void finish(List<String> folders) throws IOException;
 

@@ -1,6 +1,7 @@
 package barnabas.log.journal;
 
 import barnabas.log.file.LogId;
+import barnabas.world.Folder;
 
 /// The header of one journaled batch.
 ///
@@ -10,8 +11,8 @@ import barnabas.log.file.LogId;
 /// @param position where in the segment's file the batch belongs, in bytes
 /// @param length of the batch, in bytes
 /// @param compressedLength of the batch in the journal; 0 if it is not compressed
-/// @param durableEnd the log's synced offset when the batch was handed over: a gap below it is
-///   corruption, a gap at or above it is an unacknowledged tail
+/// @param durableEnd the log's synced offset when the batch was handed over. Missing offsets below
+///   it are damage
 public record JournalFrame(
     long group,
     LogId log,
@@ -21,6 +22,12 @@ public record JournalFrame(
     int length,
     int compressedLength,
     long durableEnd) {
+  /// Whether the frame may be a [SectorRemainder]. Its bytes then begin inside a record, and must
+  /// not be read as batches. Nothing else in the header tells the two kinds apart.
+  public boolean mayBeRemainder() {
+    return position > 0 && position % Folder.SECTOR_BYTES == 0 && length < Folder.SECTOR_BYTES;
+  }
+
   boolean isCompressed() {
     return compressedLength != 0;
   }

@@ -108,7 +108,7 @@ final class DirectoryEvidence {
     log.durableEnd = Math.max(log.durableEnd, frame.durableEnd());
     // A frame that leaves no gap is durable with all that precedes it, so it may have been
     // acknowledged although no later frame says so.
-    if (frame.baseOffset() <= log.durableEnd) {
+    if (frame.baseOffset() <= log.durableEnd && !frame.mayBeRemainder()) {
       for (RecordBatch batch : RecordBatches.in(payload.duplicate())) {
         log.durableEnd = Math.max(log.durableEnd, batch.nextOffset());
       }

@@ -87,6 +87,8 @@ public final class DirectoryRecovery {
     if (evidence.isCheckpointLost()) {
       LOG.warn("{} is damaged or missing: the logs are scanned from their cuts", Checkpoint.NAME);
     }
+    // Before the replay, so that the shared syncs also report a failure of the replay's writes.
+    SharedSync syncs = folder.shareSyncs(evidence.isMarkedClean() ? 0 : evidence.logs().size());
     long floor = evidence.highestFloor();
     JournalReplay journal = JournalReplay.open(folder, settings, 1 + floor);
     var writes = new ReplayedWrites(folder);
@@ -96,7 +98,7 @@ public final class DirectoryRecovery {
     Paused rest =
         keepsOffsets -> {
           evidence.keepOffsetsOf(keepsOffsets);
-          return finish(evidence, journal, floor);
+          return finish(evidence, journal, floor, syncs);
         };
     return evidence.hasDamagedFrames() ? rest : rest.resume(_ -> false);
   }
@@ -126,13 +128,14 @@ public final class DirectoryRecovery {
     }
   }
 
-  private Recovered finish(DirectoryEvidence evidence, JournalReplay journal, long floor)
+  private Recovered finish(
+      DirectoryEvidence evidence, JournalReplay journal, long floor, SharedSync syncs)
       throws IOException {
     Map<LogId, Long> withNewFolders = evidence.summaries().finish(evidence.isCleanStop());
     for (Map.Entry<LogId, Long> each : withNewFolders.entrySet()) {
       evidence.addLoaded(each.getKey(), each.getValue());
     }
-    Map<LogId, RecoveredLog> logs = recoverLogs(evidence);
+    Map<LogId, RecoveredLog> logs = recoverLogs(evidence, syncs);
     Set<LogId> checkpointed = storeCheckpoint(evidence, logs);
     return new Recovered(
         journal.finish(journalRunId, floor),
@@ -144,25 +147,25 @@ public final class DirectoryRecovery {
         evidence.lostEnds());
   }
 
-  private Map<LogId, RecoveredLog> recoverLogs(DirectoryEvidence evidence) throws IOException {
+  private Map<LogId, RecoveredLog> recoverLogs(DirectoryEvidence evidence, SharedSync syncs)
+      throws IOException {
     List<LogId> all = List.copyOf(evidence.logs());
     Map<LogId, RecoveredLog> logs = new TreeMap<>();
     for (int from = 0; from < all.size(); from += LOGS_AT_ONCE) {
       List<LogId> some = all.subList(from, Math.min(all.size(), from + LOGS_AT_ONCE));
-      recover(evidence, some).forEach(recovered -> logs.put(recovered.log(), recovered));
+      recover(evidence, some, syncs).forEach(recovered -> logs.put(recovered.log(), recovered));
     }
     return logs;
   }
 
   /// A sync for each log would take most of the time. So each step is done for all of these logs,
   /// on several threads, and is followed by one sync of all their files.
-  private List<RecoveredLog> recover(DirectoryEvidence evidence, List<LogId> logs)
+  private List<RecoveredLog> recover(DirectoryEvidence evidence, List<LogId> logs, SharedSync syncs)
       throws IOException {
     List<Decided> decided = folder.map(logs, log -> decide(evidence, log));
     LogMetadata.confirm(
         folder,
         decided.stream().filter(each -> each.plan.confirmsFacts()).map(Decided::log).toList());
-    SharedSync syncs = folder.shareSyncs(evidence.isCleanStop() ? 0 : logs.size());
     List<RecoveredLog> recovered =
         folder.map(
             decided,

@@ -206,9 +206,10 @@ public final class LogRecovery {
         plan.producers() == Producers.SNAPSHOT);
   }
 
-  /// Logs and returns the ranges from the start offset on that can't be read.
+  /// Returns the unreadable ranges from the start offset on, and logs each as an error.
   ///
-  /// @param missed the last batches that the producers' state lacks
+  /// @param missed the latest range that was unreadable when the producer state was rebuilt, so
+  ///   that the state lacks its batches; null if there is none
   private List<Damage> report(@Nullable Damage missed) {
     long startOffset = plan.facts().startOffset();
     List<Damage> damages = new ArrayList<>(segments.damages());

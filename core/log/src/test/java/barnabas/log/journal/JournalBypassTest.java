@@ -46,6 +46,23 @@ final class JournalBypassTest {
     assertThat(w.world.runUntil(() -> w.log.safeOffset() == w.log.endOffset(), 1_000)).isFalse();
   }
 
+  /// From every fourth position, the values look like batches of 100 bytes with huge offsets.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3})
+  void aRecordsBytesInARemainderAreNotTakenForABatch(int shift) {
+    w.medium().limit(volume);
+    produce(60);
+    w.until(() -> w.log.safeOffset() == w.log.endOffset());
+    for (int i = 0; i < 3; i++) {
+      w.appendSynced("x".repeat(shift) + "\0\0\0d".repeat(BATCH_BYTES / 2 + 100 * i));
+    }
+    long endOffset = w.log.endOffset();
+
+    w.restart();
+
+    assertThat(w.log.endOffset()).isEqualTo(endOffset);
+  }
+
   @Test
   void anEarlyAcknowledgementIsNoticed() throws Exception {
     Object mutant = new Mutant("log.cache.Remainders", "awaitsFile", "log").create(getClass());
