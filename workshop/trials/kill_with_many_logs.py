@@ -4,7 +4,8 @@
 Each partition has a folder and stays loaded, so the start must recover all of them. The page cache is dropped before
 the start, if the user may do that.
 
-  usage: kill_with_many_logs.py [partitions, 10000]     (TRIALS_DIR: a folder on the disk to measure)
+  usage: kill_with_many_logs.py [partitions, 10000] [bytes of each of three batches, 100]
+         (TRIALS_DIR: a folder on the disk to measure)
 """
 
 import sys
@@ -16,12 +17,12 @@ from rig import Broker, folder, say
 
 TOPIC = "many"
 BATCHES = 3
-PARTITIONS_PER_REQUEST = 500
+PARTITIONS_PER_REQUEST = 200
 
 
-def fill(connection: kafka.Connection, partitions: int) -> None:
+def fill(connection: kafka.Connection, partitions: int, batch_bytes: int) -> None:
     """A partition refuses a batch until its log is created."""
-    batch = kafka.batch(b"x" * 100, int(time.time() * 1000))
+    batch = kafka.batch(b"x" * batch_bytes, int(time.time() * 1000))
     for _ in range(BATCHES):
         left = list(range(partitions))
         while left:
@@ -47,7 +48,7 @@ def main() -> int:
         broker.start()
         connection = broker.connect(600)
         connection.create_topic(TOPIC, partitions)
-        fill(connection, partitions)
+        fill(connection, partitions, int(sys.argv[2]) if len(sys.argv) > 2 else 100)
         broker.kill()
         drop_page_cache()
 

@@ -2,6 +2,7 @@ package barnabas.log.file;
 
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
+import barnabas.world.SharedSync;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -63,12 +64,18 @@ public final class BlockFile {
   }
 
   /// Writes entries after the first `storedCount`, and syncs.
-  static void append(Folder folder, LogId log, long segmentBase, int storedCount, ByteBuffer bytes)
+  static void append(
+      Folder folder,
+      LogId log,
+      long segmentBase,
+      int storedCount,
+      ByteBuffer bytes,
+      SharedSync syncs)
       throws IOException {
     DiskFile file = folder.open(LogFiles.blocks(log, segmentBase));
     try {
       file.write((long) storedCount * ENTRY_BYTES, bytes);
-      file.sync();
+      syncs.add(file);
     } finally {
       file.close();
     }

@@ -3,6 +3,7 @@ package barnabas.log.file;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.ResourceExhaustion;
+import barnabas.world.SharedSync;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -79,11 +80,24 @@ public final class LogTasks {
   public static boolean storeBlocks(
       Folder folder, LogId log, long segmentBase, int storedCount, ByteBuffer entries)
       throws IOException {
+    return storeBlocks(
+        folder, log, segmentBase, storedCount, entries, SharedSync.immediate(folder));
+  }
+
+  /// The same with a sync that other files share.
+  public static boolean storeBlocks(
+      Folder folder,
+      LogId log,
+      long segmentBase,
+      int storedCount,
+      ByteBuffer entries,
+      SharedSync syncs)
+      throws IOException {
     if (!entries.hasRemaining()) {
       return true;
     }
     try {
-      BlockFile.append(folder, log, segmentBase, storedCount, entries);
+      BlockFile.append(folder, log, segmentBase, storedCount, entries, syncs);
       return true;
     } catch (IOException cause) {
       return full(cause);

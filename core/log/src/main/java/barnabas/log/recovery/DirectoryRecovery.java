@@ -166,13 +166,21 @@ public final class DirectoryRecovery {
     LogMetadata.confirm(
         folder,
         decided.stream().filter(each -> each.plan.confirmsFacts()).map(Decided::log).toList());
-    List<RecoveredLog> recovered =
-        folder.map(
-            decided,
-            each -> new LogRecovery(folder, each.log, each.evidence, each.plan, syncs).run());
+    List<LogRecovery> recoveries =
+        decided.stream()
+            .map(each -> new LogRecovery(folder, each.log, each.evidence, each.plan, syncs))
+            .toList();
+    List<RecoveredLog> recovered = folder.map(recoveries, LogRecovery::run);
     // A power cut must not restore a segment that an interrupted recovery or truncation deleted.
     syncs.finish(
         evidence.isCleanStop() ? List.of() : logs.stream().map(LogId::folderName).toList());
+    folder.forEach(recoveries, each -> each.storeBlocks(syncs));
+    try {
+      syncs.finish(List.of());
+    } catch (IOException cause) {
+      // A missing index entry is rebuilt when its segment is opened.
+      LogTasks.full(cause);
+    }
     return recovered;
   }
 

@@ -70,7 +70,7 @@ public final class LogRecovery {
     var evidence = LogEvidence.ofSynced(sources, folder.list(log.folderName()));
     var recovery = ofSynced(folder, log, evidence);
     recovery.epochFile.given(epochs);
-    return recovery.run();
+    return recovery.runAlone();
   }
 
   /// Loads a log that has not changed since it was synced and got this summary.
@@ -79,7 +79,7 @@ public final class LogRecovery {
     var sources = new LogSources(LogMetadata.read(folder, log), null, summary.entry());
     var recovery = ofSynced(folder, log, LogEvidence.ofSynced(sources, names));
     recovery.segments.isSyncedUpTo(summary.entry().durableEnd());
-    RecoveredLog recovered = recovery.run();
+    RecoveredLog recovered = recovery.runAlone();
     summary.restoreLastEpoch(recovered.epochs());
     return recovered;
   }
@@ -88,6 +88,17 @@ public final class LogRecovery {
     RecoveryPlan plan = RecoveryDecision.decide(evidence);
     Invariant.check(!plan.confirmsFacts(), "synced facts must need no confirmation", log);
     return new LogRecovery(folder, log, evidence, plan, SharedSync.immediate(folder));
+  }
+
+  private RecoveredLog runAlone() throws IOException {
+    RecoveredLog recovered = run();
+    storeBlocks(SharedSync.immediate(folder));
+    return recovered;
+  }
+
+  /// The last step, once the files of [#run] are synced.
+  void storeBlocks(SharedSync syncs) throws IOException {
+    segments.storeBlocks(syncs);
   }
 
   RecoveredLog run() throws IOException {

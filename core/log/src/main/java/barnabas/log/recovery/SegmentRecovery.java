@@ -52,6 +52,7 @@ final class SegmentRecovery {
   private final NavigableSet<Long> bases;
   private final List<SegmentExtent> extents = new ArrayList<>();
   private final List<Damage> damages = new ArrayList<>();
+  private final List<NewBlocks> newBlocks = new ArrayList<>();
 
   /// The sizes of segments before their scan, by base offset.
   private final Map<Long, Integer> sizes = new HashMap<>();
@@ -134,6 +135,15 @@ final class SegmentRecovery {
     return finish(assignedEnd(damagedFrames));
   }
 
+  /// Writes the index entries of the scanned batches, as far as the disk has space. The batches
+  /// must be durable by then: a later start would trust an entry whose batches a power cut has
+  /// taken.
+  void storeBlocks(SharedSync shared) throws IOException {
+    for (NewBlocks each : newBlocks) {
+      LogTasks.storeBlocks(folder, log, each.base, each.storedCount, each.entries, shared);
+    }
+  }
+
   /// After [#scan]: the log's segments, the oldest first.
   List<SegmentExtent> extents() {
     return List.copyOf(extents);
@@ -214,14 +224,8 @@ final class SegmentRecovery {
     }
     truncate(file, size, scan);
     LogTasks.writeAgain(file, trustedBytes, blocks.endPosition());
-    ByteBuffer entries = BlockFile.unstored(log, base, table);
-    if (entries.hasRemaining()) {
-      // Batches must be durable before their index entries are written.
-      file.sync();
-      LogTasks.storeBlocks(folder, log, base, table.storedCount(), entries);
-    } else {
-      syncs.add(file);
-    }
+    syncs.add(file);
+    newBlocks.add(new NewBlocks(base, table.storedCount(), BlockFile.unstored(log, base, table)));
     return new SegmentExtent(base, blocks.endPosition(), base + blocks.endDelta());
   }
 
@@ -280,4 +284,7 @@ final class SegmentRecovery {
     }
     return size;
   }
+
+  /// The entries that a segment's `.blocks` file lacks after its first `storedCount`.
+  private record NewBlocks(long base, int storedCount, ByteBuffer entries) {}
 }
