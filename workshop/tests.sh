@@ -72,6 +72,8 @@ begin() {
   mkdir -p "$logs"
   : >"$logs/steps"
   trap 'report $?' EXIT
+  # Without this, the report would see the status 0 of the last command that had ended.
+  trap 'trap - EXIT; echo "INTERRUPTED after $SECONDS s"; exit 130' INT TERM HUP
 }
 
 # Runs a command, and records its output and its time under a name.
@@ -221,13 +223,23 @@ affected_modules() {
   done | sort -u | grep . || true
 }
 
+# Like check_format, without the languages that no file of the caller's `files` has.
+check_changed_format() {
+  local status=0
+  check_java_format || status=1
+  if grep -v '\.java$' <<<"$files" | grep ^console/ >/dev/null; then step front-end front_end check || status=1; fi
+  if grep -qvE '\.(java|md|xml)$' <<<"$files"; then step scripts lint_scripts || status=1; fi
+  return "$status"
+}
+
 check_changed() {
   local files affected changed status=0
   files=$(changed_files "$1")
   [ -n "$files" ] || { echo "no file differs from $1"; return; }
   longer_checks='the browser, the examples, the long tests, and the other longer checks of ./check --help'
   begin
-  both check_format compile_all
+  both check_changed_format compile_all || status=1
+  [ ! -e "$logs/failed" ] || ! grep -qx compile "$logs/failed" || return 1
   class_paths
   affected=$(affected_modules <<<"$files" | paste -sd ' ')
   changed=$(while read -r file; do module_of "$file"; done <<<"$files" | sort -u | paste -sd ' ')
@@ -314,6 +326,7 @@ other_checks() {
 # Stores the durations of the last run's long classes, by which the queue orders the next runs.
 store_times() {
   local file=workshop/queue/seconds.txt
+  [ -s "$logs/classes" ] || { echo "the last run has run no tests; run ./barnabas test first" >&2; exit 2; }
   touch "$file"
   # A class that only computes runs at a low priority, so its CPU time says more than its elapsed time.
   awk 'FILENAME == ARGV[1] { seconds[$1] = $2; next }
@@ -343,7 +356,7 @@ report() {
   if [ "$status" -eq 0 ]; then
     echo "PASSED in $SECONDS s"
   else
-    cat "$logs"/*.log | grep -E '^FAILED |^\[ERROR\]   [A-Z]|\.java:[0-9]+: error: ' || true
+    cat "$logs"/*.log | grep -E '^FAILED |^\[ERROR\]   [A-Z]|\.java:([0-9]+: error: |\[[0-9]+,)' || true
     echo "FAILED after $SECONDS s: $([ ! -e "$logs/failed" ] || paste -sd ' ' "$logs/failed"); see ${logs#"$PWD"/}"
   fi
   exit "$status"

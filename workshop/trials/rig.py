@@ -16,7 +16,8 @@ import threading
 import time
 
 from kafka import Connection
-from nodes import HOME, spawn, start_command
+from nodes import HOME as HOME
+from nodes import spawn, start_command
 
 TICKS = os.sysconf("SC_CLK_TCK")
 APACHE_JARS = os.environ.get("APACHE_JARS")

@@ -53,6 +53,9 @@ final class Results {
   /// its selection was probably mistyped.
   synchronized boolean finish() {
     console.printf("%d tests have run; failures: %d%n", tests, failures);
+    if (tests == 0 && failures == 0) {
+      console.println("FAILED because no test has the given name and tags");
+    }
     return failures == 0 && tests > 0;
   }
 
