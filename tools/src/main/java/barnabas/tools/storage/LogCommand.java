@@ -111,7 +111,9 @@ public record LogCommand(Terminal terminal) {
   @Command(
       description = {
         "Shows how the next start recovers each log, and from which files.",
-        "A log ends at its ACKNOWLEDGED END or later: the start also keeps valid batches after it.",
+        "It reads the journal and the files' names, but no segment; verify finds damage in those.",
+        "ACKNOWLEDGED END is a lower bound: the start also keeps valid batches after it.",
+        "A missing SLOT or CHECKPOINT is normal, since most logs have only one of them.",
         "docs/format/log.md explains the other columns."
       },
       footer = "  ./barnabas log inspect barnabas-data flights-0")
@@ -153,8 +155,8 @@ public record LogCommand(Terminal terminal) {
             plan.recoveryPointOffset(),
             plan.acknowledgedEnd(),
             plan.producers(),
-            String.join("; ", plan.losses()),
-            String.join("; ", plan.repairs()));
+            json ? plan.losses() : String.join("; ", plan.losses()),
+            json ? plan.repairs() : String.join("; ", plan.repairs()));
       }
       table.print(terminal.out(), json);
     }

@@ -110,7 +110,9 @@ final class StoredLogs implements AutoCloseable {
   }
 
   private boolean isCalled(LogId log, String name) {
-    return log.folderName().equals(name) || name.equals(topic(log) + "-" + log.partition());
+    // A shell completes the name of a folder with a slash.
+    return log.folderName().equals(name.replaceFirst("/$", ""))
+        || name.equals(topic(log) + "-" + log.partition());
   }
 
   private String absent(String name) {

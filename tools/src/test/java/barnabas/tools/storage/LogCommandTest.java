@@ -116,7 +116,7 @@ class LogCommandTest {
     Files.delete(facts);
 
     assertThat(run("inspect", log, "--json").out())
-        .contains("\"facts\":\"missing\"", "\"acknowledgedEnd\":3001", "write facts");
+        .contains("\"facts\":\"missing\"", "\"acknowledgedEnd\":3001", "\"write facts\"]");
     assertThat(facts).doesNotExist();
   }
 

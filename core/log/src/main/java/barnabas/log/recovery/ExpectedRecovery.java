@@ -5,6 +5,8 @@ import barnabas.log.file.SegmentSwap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.LongFunction;
 
 /// The evidence and the plan of one log in words, for `barnabas log inspect`. The words are those
@@ -32,6 +34,9 @@ public record ExpectedRecovery(
     List<String> losses = new ArrayList<>();
     if (plan.missingStart() instanceof Damage missing) {
       losses.add(missing.toString());
+    }
+    for (long base : missingSegments(evidence.files(), plan)) {
+      losses.add("segment %d is missing".formatted(base));
     }
     if (plan.endUnknown()) {
       losses.add("the acknowledged end may have been later");
@@ -74,6 +79,20 @@ public record ExpectedRecovery(
         word(plan.producers()),
         losses,
         repairs);
+  }
+
+  /// The later segments whose loss the names show: the recovery point's, and earlier ones that have
+  /// left their `.blocks` file. An interrupted compaction leaves such files too, and so does an
+  /// interrupted truncation after the recovery point.
+  private static SortedSet<Long> missingSegments(LogListing files, RecoveryPlan plan) {
+    long pointBase = plan.point().segmentBase();
+    var missing = new TreeSet<Long>();
+    if (plan.segments().floor(pointBase) != null && !SegmentSwap.isInterrupted(files.others())) {
+      missing.addAll(files.blockFiles().subSet(plan.segments().first(), pointBase));
+      missing.add(pointBase);
+      missing.removeAll(plan.segments());
+    }
+    return missing;
   }
 
   private static String describe(RecoveryPlan.Repair repair) {

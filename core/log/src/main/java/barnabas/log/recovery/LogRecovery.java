@@ -107,7 +107,10 @@ public final class LogRecovery {
     }
     LogMetadata facts = plan.facts();
     if (plan.factsGuessed()) {
-      LOG.error("log {}: its metadata file (facts) is damaged; continuing with {}", log, facts);
+      LOG.error(
+          "log {}: its metadata file (facts) is damaged, missing or an older copy; continuing with the start offset {}",
+          log,
+          facts.startOffset());
     }
     for (Repair repair : plan.repairs()) {
       apply(repair);

@@ -112,6 +112,10 @@ final class SegmentRecovery {
       EpochHistory epochs, ProducerReplay producers, List<DamagedFrame> damagedFrames)
       throws IOException {
     extents.addAll(closedBeforePoint());
+    if (!extents.isEmpty() && !bases.contains(point.segmentBase())) {
+      // The segments before the missing one may be missing too.
+      extents.add(measured(extents.removeLast(), epochs));
+    }
     long lastCertain = lastCertainSegment();
     for (long base : List.copyOf(bases.tailSet(point.segmentBase()))) {
       long end = extents.isEmpty() ? base : extents.getLast().nextOffset();
@@ -162,6 +166,21 @@ final class SegmentRecovery {
       closed.add(new SegmentExtent(base, sizeOf(base), next));
     }
     return closed;
+  }
+
+  /// The same segment with the end that its batches show.
+  private SegmentExtent measured(SegmentExtent segment, EpochHistory epochs) throws IOException {
+    long base = segment.baseOffset();
+    var blocks = new BlockBuilder(log, base, BlockFile.read(folder, log, base, segment.size()));
+    DiskFile file = folder.open(LogFiles.segment(log, base));
+    try {
+      var known = new SegmentEpochs(folder, log, epochs, point.offset());
+      var scan = new SegmentScan(file, base, segment.size(), blocks, known);
+      scan.run(segment.nextOffset(), _ -> {});
+      return new SegmentExtent(base, segment.size(), scan.endOffset());
+    } finally {
+      file.close();
+    }
   }
 
   /// The last segment that belongs to the log even if records before it are missing; -1 if there is

@@ -72,6 +72,8 @@ record RecoveryCase(
     LEFTOVERS(0, 600, "epochs.unfinished", LogFiles.blocksName(700), LogFiles.producersName(690)),
     FIRST_LOST(200, 600),
     LAST_LOST(100, 400),
+    /// Segment 450 has left its index.
+    ONE_LOST(100, 600, LogFiles.blocksName(450)),
     ONLY_LAST(600, 600),
     NO_SEGMENT(0, -100),
     /// Segments from offset 400 on. If the log was emptied at 400, these segments have the records

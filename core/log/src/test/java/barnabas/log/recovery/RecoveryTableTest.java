@@ -64,7 +64,7 @@ class RecoveryTableTest {
     add("`facts` is from before a deletion of records", facts(CLEAN, Facts.EARLIER_START));
     add("`facts` is from before a truncation", facts(CLEAN, Facts.EARLIER_GENERATION));
     add(
-        "The same, and so is the slot",
+        "`facts` and the slot are from before a truncation",
         entries(facts(CLEAN, Facts.EARLIER_GENERATION), Entry.VALID, Entry.EARLIER_GENERATION));
     RecoveryCase withoutCheckpoint = entries(CLEAN, Entry.DAMAGED, Entry.MISSING);
     add("`checkpoint` is damaged", withoutCheckpoint);
@@ -75,6 +75,8 @@ class RecoveryTableTest {
         entries(CLEAN, Entry.BEFORE_CUT, Entry.MISSING));
     add("The slot of an unloaded log is damaged", entries(CLEAN, Entry.MISSING, Entry.DAMAGED));
     add("The first segment is lost", files(CLEAN, Listing.FIRST_LOST));
+    add("A segment in the middle is lost", files(CLEAN, Listing.ONE_LOST));
+    add("The last segments are lost", files(CLEAN, Listing.LAST_LOST));
     add("All segments but the last are lost", files(CLEAN, Listing.ONLY_LAST));
     add("All segments are lost", files(CLEAN, Listing.NO_SEGMENT));
   }
