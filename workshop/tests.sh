@@ -72,7 +72,8 @@ begin() {
   mkdir -p "$logs"
   : >"$logs/steps"
   trap 'report $?' EXIT
-  # Without this, the report would see the status 0 of the last command that had ended.
+  # Without this, the report would see the status 0 of the last command that had ended. A signal to this script
+  # alone takes effect when the running step ends.
   trap 'trap - EXIT; echo "INTERRUPTED after $SECONDS s"; exit 130' INT TERM HUP
 }
 
@@ -227,7 +228,7 @@ affected_modules() {
 check_changed_format() {
   local status=0
   check_java_format || status=1
-  if grep -v '\.java$' <<<"$files" | grep ^console/ >/dev/null; then step front-end front_end check || status=1; fi
+  if grep -v '\.java$' <<<"$files" | grep -E '^console/|/console-api\.json$' >/dev/null; then step front-end front_end check || status=1; fi
   if grep -qvE '\.(java|md|xml)$' <<<"$files"; then step scripts lint_scripts || status=1; fi
   return "$status"
 }

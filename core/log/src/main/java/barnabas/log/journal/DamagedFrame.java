@@ -16,6 +16,7 @@ public record DamagedFrame(JournalFrame header, long endOffset) {
     long count = 0;
     int position = 0;
     while (!header.isCompressed()
+        && !header.mayBeRemainder()
         && stored.limit() - position >= BatchHeader.HEADER_BYTES
         && RecordBatches.declaredSize(stored, position) > 0
         && RecordBatches.declaredSize(stored, position) <= stored.limit() - position) {

@@ -168,7 +168,7 @@ final class SegmentRecovery {
     return closed;
   }
 
-  /// The same segment with the end that its batches show.
+  /// The same segment, with an earlier end if its batches stop earlier.
   private SegmentExtent measured(SegmentExtent segment, EpochHistory epochs) throws IOException {
     long base = segment.baseOffset();
     var blocks = new BlockBuilder(log, base, BlockFile.read(folder, log, base, segment.size()));
@@ -177,7 +177,9 @@ final class SegmentRecovery {
       var known = new SegmentEpochs(folder, log, epochs, point.offset());
       var scan = new SegmentScan(file, base, segment.size(), blocks, known);
       scan.run(segment.nextOffset(), _ -> {});
-      return new SegmentExtent(base, segment.size(), scan.endOffset());
+      // A later end would overlap the segment with which the log continues.
+      long end = Math.min(scan.endOffset(), segment.nextOffset());
+      return new SegmentExtent(base, segment.size(), end);
     } finally {
       file.close();
     }
