@@ -66,6 +66,10 @@ final class CrashDamage {
     }
     boolean flip = random.chance(70);
     long position = flip ? flipPosition(path, size) : random.upTo(size - 1);
+    if (position == size) {
+      // An earlier cut has left only the ring's headers, and no start has extended the ring since.
+      return;
+    }
     if (path.equals(JournalFormat.FILE) && !flip) {
       position = Math.max(position, JournalFormat.HEADS_BYTES);
     }
