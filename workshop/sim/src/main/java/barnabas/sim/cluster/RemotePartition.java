@@ -184,7 +184,7 @@ public final class RemotePartition {
     }
     retention.moved(pointer, next, before);
     if (model().compacted() && tiered && !awaitsAdoption) {
-      requireNoOlderValues(before);
+      requireNoOlderValues(before, next.manifest().startOffset());
       if (before.keySet().stream()
           .anyMatch(each -> each >= next.startOffset() && !records.containsKey(each))) {
         world.count(CoveragePoint.REMOTE_COMPACTED.description());
@@ -243,9 +243,11 @@ public final class RemotePartition {
     return content;
   }
 
-  private void requireNoOlderValues(SortedMap<Long, Record> before) {
+  /// @param startOffset the manifest's. The first object may still have earlier records, which no
+  ///   cluster serves, not even one that is rebuilt from the store
+  private void requireNoOlderValues(SortedMap<Long, Record> before, long startOffset) {
     Map<@Nullable ByteBuffer, Record> latest = new HashMap<>();
-    records.values().forEach(each -> latest.put(each.key(), each));
+    records.tailMap(startOffset).values().forEach(each -> latest.put(each.key(), each));
     for (Record was : before.values()) {
       if (latest.get(was.key()) instanceof Record is
           && is.offset() < was.offset()
