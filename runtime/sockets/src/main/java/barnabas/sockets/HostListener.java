@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -141,10 +140,7 @@ final class HostListener implements Network.Listener, WaitStrategy.Ready {
       throws IOException {
     try {
       HostNetwork.prepare(socket);
-      int bufferBytes = HostNetwork.sendBufferBytes(sendBufferBytes, count.total());
-      if (bufferBytes != HostNetwork.SYSTEM_BUFFER) {
-        socket.setOption(StandardSocketOptions.SO_SNDBUF, bufferBytes);
-      }
+      SendBuffers.size(socket, sendBufferBytes, count.total());
       var remote = (InetSocketAddress) socket.getRemoteAddress();
       hand(
           socket,
