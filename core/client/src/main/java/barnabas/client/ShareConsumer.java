@@ -101,8 +101,8 @@ public final class ShareConsumer {
     return assigned;
   }
 
-  /// How long the records of a lost session may stay locked; 0 if it has lost none. A group that
-  /// orders keys does not release them earlier.
+  /// The time for which the records of a lost session may stay locked; 0 if it has lost none. A
+  /// group that orders keys does not release them earlier.
   public int lostLockMs() {
     return sessions.values().stream().mapToInt(ShareSession::lostLockMs).max().orElse(0);
   }

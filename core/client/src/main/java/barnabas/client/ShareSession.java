@@ -86,8 +86,8 @@ final class ShareSession {
     return record.source().number() == number;
   }
 
-  /// How long the records of a failed session may stay locked: the broker's lock duration, or 0 if
-  /// no session has failed.
+  /// The time for which the records of a failed session may stay locked: the broker's lock
+  /// duration, or 0 if no session has failed.
   int lostLockMs() {
     return number == 0 ? 0 : lockMs;
   }

@@ -116,10 +116,10 @@ final class LogChanges {
     }
   }
 
-  /// How far the start offset may advance while a full disk prevents storing the producer state. It
-  /// stays within the synced batches, since only those can rebuild that state after a crash. If the
-  /// state was rebuilt without some unreadable batches, a replicated log also stops before its
-  /// first damage. After a crash, that damage is the only sign that producers must be fetched from
+  /// The limit for the start offset while a full disk prevents storing the producer state. It stays
+  /// within the synced batches, since only those can rebuild that state after a crash. If the state
+  /// was rebuilt without some unreadable batches, a replicated log also stops before its first
+  /// damage. After a crash, that damage is the only sign that producers must be fetched from
   /// another replica.
   private long replayableOffset() {
     long synced = state.offsets().synced();
