@@ -69,7 +69,8 @@ final class FileSystemSync {
     descriptor = opened;
     Cleaner.create().register(this, () -> close(close, opened));
     // The first call also reports any earlier error that no program has seen.
-    if (call(linked, opened) != 0 && call(linked, opened) != 0) {
+    int ofEarlierWrites = call(linked, opened);
+    if (ofEarlierWrites != 0 && call(linked, opened) != 0) {
       throw new IOException("syncfs fails");
     }
     return linked;

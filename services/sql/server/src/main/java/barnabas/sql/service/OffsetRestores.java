@@ -42,7 +42,7 @@ final class OffsetRestores {
   /// Begins an attempt for each such query that has none running.
   void retry() {
     attempts.values().removeIf(CompletableFuture::isDone);
-    for (String id : pending) {
+    for (String id : List.copyOf(pending)) {
       if (catalog.query(id) instanceof QueryEntry query) {
         var _ =
             attempts.computeIfAbsent(
