@@ -11,9 +11,6 @@
   </parent>
   <artifactId>sockets</artifactId>
   <description>Event loop threads and TCP connections</description>
-  <properties>
-    <test.argLine>${test.options} -XX:TieredStopAtLevel=1 --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</test.argLine>
-  </properties>
   <dependencies>
     <dependency><groupId>dev.barnabas</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>world</artifactId></dependency>

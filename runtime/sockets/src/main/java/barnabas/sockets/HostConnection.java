@@ -25,9 +25,6 @@ final class HostConnection implements Connection, WaitStrategy.Ready, Runnable {
   /// The bytes that one connection may read per turn, for fairness.
   private static final int READ_BYTES_PER_TURN = 1 << 20;
 
-  /// The pause between the writes of [#topUpSoon].
-  private static final long TOP_UP_MS = 1;
-
   private static final long REST_MS_MIN = 4;
   private static final long REST_MS_MAX = 512;
 
@@ -44,7 +41,6 @@ final class HostConnection implements Connection, WaitStrategy.Ready, Runnable {
   private boolean readDue;
   private boolean sending;
   private boolean resting;
-  private boolean topUpDue;
   private long restMs = REST_MS_MIN;
   private boolean readingPaused;
   private boolean closed;
@@ -276,7 +272,6 @@ final class HostConnection implements Connection, WaitStrategy.Ready, Runnable {
       return;
     }
     boolean waited = sending;
-    long before = queue.bytes();
     try {
       sending =
           switch (queue.flush()) {
@@ -288,27 +283,8 @@ final class HostConnection implements Connection, WaitStrategy.Ready, Runnable {
       return;
     }
     watch();
-    if (queue.waitsForSocket() && queue.bytes() < before) {
-      topUpSoon();
-    }
     if (waited && !sending) {
       handler.drained();
-    }
-  }
-
-  /// Linux reports a socket as writable only while a third of its buffer is free. On a long path,
-  /// that third is needed for bytes in flight. So writes are repeated as long as they succeed.
-  private void topUpSoon() {
-    if (!topUpDue) {
-      topUpDue = true;
-      loop.after(TOP_UP_MS, this::topUp);
-    }
-  }
-
-  private void topUp() {
-    topUpDue = false;
-    if (queue.waitsForSocket()) {
-      flush();
     }
   }
 

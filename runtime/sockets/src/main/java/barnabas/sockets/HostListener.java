@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -140,7 +141,10 @@ final class HostListener implements Network.Listener, WaitStrategy.Ready {
       throws IOException {
     try {
       HostNetwork.prepare(socket);
-      SendBuffers.size(socket, sendBufferBytes, count.total());
+      int bufferBytes = HostNetwork.sendBufferBytes(sendBufferBytes, count.total());
+      if (bufferBytes != HostNetwork.SYSTEM_BUFFER) {
+        socket.setOption(StandardSocketOptions.SO_SNDBUF, bufferBytes);
+      }
       var remote = (InetSocketAddress) socket.getRemoteAddress();
       hand(
           socket,

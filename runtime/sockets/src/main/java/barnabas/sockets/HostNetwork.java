@@ -24,9 +24,19 @@ public final class HostNetwork implements Network {
   /// The send buffer that the system chooses.
   public static final int SYSTEM_BUFFER = -1;
 
-  /// Used if `socket.send.buffer.bytes` is not set; see [SendBuffers].
+  /// With the system's default size, megabytes of a fetch sit between the page cache and the
+  /// client, which doubles the CPU cost. Measured per GB sent in pieces of 1 MiB: 0.34 s with the
+  /// default or 1 MiB, 0.17 s with 100 KiB, and 0.15 to 0.16 s with 256 to 400 KiB.
+  public static final int SEND_BUFFER_BYTES = 256 << 10;
+
+  /// Used if `socket.send.buffer.bytes` is not set: [#SEND_BUFFER_BYTES], or less when there are
+  /// many connections. The total socket memory of a machine is limited (`tcp_mem`; a tenth of the
+  /// memory or less), and all sockets suffer at that limit: 5,000 clients that did not read held
+  /// 1.9 GB of 24.
   public static final int SHARED_BUFFERS = 0;
 
+  private static final long SHARED_BUFFERS_BYTES = 256L << 20;
+  private static final int SEND_BUFFER_BYTES_MIN = 16 << 10;
   private static final int BACKLOG = 1024;
   private static final int IPV4_BYTES = 4;
 
@@ -167,6 +177,16 @@ public final class HostNetwork implements Network {
   static void prepare(SocketChannel channel) throws IOException {
     channel.configureBlocking(false);
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+  }
+
+  /// The send buffer size of the newest connection, given the number of connections.
+  static int sendBufferBytes(int configured, int connections) {
+    return configured != SHARED_BUFFERS
+        ? configured
+        : Math.clamp(
+            SHARED_BUFFERS_BYTES / Math.max(1, connections),
+            SEND_BUFFER_BYTES_MIN,
+            SEND_BUFFER_BYTES);
   }
 
   /// Looks a host up if it is a name.
