@@ -85,7 +85,7 @@ public final class Safeguards {
               does("log.directory.LogLoader", "mark", "markLoaded", "skipMark")),
           late(
               "summaries: sync a small log's folder before its slot is marked",
-              leavesOut("log.recovery.LogCreation", "create", "hasRemaining", 0)),
+              leavesOut("log.recovery.LogCreation", "write", "add", null)),
           late(
               "summaries: replay the journal into small logs",
               gives("log.recovery.SummaryRecovery", "replay", null)),
