@@ -3,6 +3,7 @@ package barnabas.tables.writer;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.client.CommittedOffset;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The records that a topic's two tables have. It is a part of each commit (docs/format/tables.md).
@@ -78,6 +80,14 @@ record Position(
 
   long compacted(int partition) {
     return partition < compacted.size() ? compacted.get(partition) : 0;
+  }
+
+  /// By partition, as the table's group commits it. The epochs let a hold notice an unclean
+  /// election.
+  List<CommittedOffset> committed() {
+    return IntStream.range(0, offsets.size())
+        .mapToObj(i -> new CommittedOffset(offsets.get(i), epochs.get(i), ""))
+        .toList();
   }
 
   /// Whether a commit with this position would tell nothing new after one with the other.

@@ -3,6 +3,7 @@ package barnabas.tables.writer;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.client.CommittedOffset;
 import barnabas.tables.catalog.CatalogLog;
 import barnabas.tables.catalog.CatalogLog.Entry;
 import barnabas.tables.catalog.TableNames;
@@ -157,7 +158,8 @@ final class TableRewrite {
   /// For each partition, the lower of a staged table's offset and the old table's. Retention has to
   /// wait for both, since the old table continues if the rewrite is cancelled. While the old table
   /// is unreadable, its offsets are unknown, so all records are held.
-  List<Long> heldOffsets(TableConfig config, TopicBounds bounds, List<Long> staged) {
+  List<CommittedOffset> heldOffsets(
+      TableConfig config, TopicBounds bounds, List<CommittedOffset> staged) {
     Position from;
     try {
       PinnedTable old = context.catalog().load(context.names().rows(topic), topic);
@@ -167,14 +169,14 @@ final class TableRewrite {
       from = Position.parse(old.position());
     } catch (NotFoundException | UncheckedIOException | ToolFailure e) {
       LOG.debug("the old table of {} is unreadable, so all records are held", topic, e);
-      return bounds.startOffsets();
+      return bounds.startOffsets().stream().map(CommittedOffset::of).toList();
     }
-    List<Long> offsets =
+    List<CommittedOffset> offsets =
         new TopicReader(log().admin(), config, bounds, from, Losses.ignored())
             .position(0, Map.of())
-            .offsets();
+            .committed();
     return IntStream.range(0, staged.size())
-        .mapToObj(i -> Math.min(staged.get(i), offsets.get(i)))
+        .mapToObj(i -> lower(staged.get(i), offsets.get(i)))
         .toList();
   }
 
@@ -197,6 +199,17 @@ final class TableRewrite {
       throw conflict();
     }
     replace(entry, entry.location() + SEAL);
+  }
+
+  /// A hold is at its offset, or at the end of its epoch if that is lower. So the lower offset with
+  /// the earlier epoch holds what both do, also if the table that is ahead has read lost records.
+  private static CommittedOffset lower(CommittedOffset one, CommittedOffset other) {
+    int epoch =
+        IntStream.of(one.leaderEpoch(), other.leaderEpoch())
+            .filter(each -> each >= 0)
+            .min()
+            .orElse(-1);
+    return new CommittedOffset(Math.min(one.offset(), other.offset()), epoch, "");
   }
 
   private void requireNoLoss(

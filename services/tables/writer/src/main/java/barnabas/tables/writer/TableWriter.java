@@ -432,11 +432,11 @@ final class TableWriter implements AutoCloseable {
   /// only keep more records.
   private void commitGroup(TableConfig config, TopicBounds bounds, TopicReader read) {
     try {
-      List<Long> own = read.position(0, Map.of()).offsets();
-      List<Long> held = isStaged() ? tableRewrite.heldOffsets(config, bounds, own) : own;
+      List<CommittedOffset> own = read.position(0, Map.of()).committed();
+      List<CommittedOffset> held = isStaged() ? tableRewrite.heldOffsets(config, bounds, own) : own;
       Map<TopicPartition, CommittedOffset> offsets = new TreeMap<>();
       for (int i = 0; i < held.size(); i++) {
-        offsets.put(new TopicPartition(topic, i), CommittedOffset.of(held.get(i)));
+        offsets.put(new TopicPartition(topic, i), held.get(i));
       }
       context
           .log()

@@ -15,7 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.iceberg.exceptions.ValidationException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -135,6 +138,38 @@ class RewriteTest {
     assertThat(groupOffset(topic)).isEqualTo(2);
     topic.resume("lacks 1 of 2 rows");
     assertThat(groupOffset(topic)).isEqualTo(3);
+  }
+
+  @Test
+  void theHoldOfATableHasTheLeaderEpochOfItsLastRecord() {
+    var topic = rig.topic();
+    topic.send(null, "a");
+
+    topic.write();
+
+    assertThat(committed(topic)).isEqualTo(new OffsetAndMetadata(1, Optional.of(0), ""));
+  }
+
+  /// The staged table is at offset 3 of epoch 0. An old table with another epoch has read records
+  /// that the topic has lost.
+  @ParameterizedTest
+  @CsvSource({"2, 0, 2", "2, 7, 2", "2, -1, 2", "5, 7, 3"})
+  void duringARewriteTheHoldHasTheLowerOffsetAndTheEarlierEpoch(long offset, int epoch, long held) {
+    var topic = rig.topic();
+    List.of("a", "b").forEach(value -> topic.send(null, value));
+    String position = topic.write().table().position();
+    String moved =
+        position
+            .replace("\"offsets\":[2,", "\"offsets\":[" + offset + ",")
+            .replace("\"epochs\":[0,", "\"epochs\":[" + epoch + ",");
+    assertThat(Position.parse(moved).epochs()).startsWith(epoch);
+    topic.table().append(moved, List.of());
+    topic.change(null, Inference.NEVER, true);
+    topic.send(null, "c");
+
+    topic.writer.run(topic.config());
+
+    assertThat(committed(topic)).isEqualTo(new OffsetAndMetadata(held, Optional.of(0), ""));
   }
 
   @Test
@@ -293,6 +328,19 @@ class RewriteTest {
         .committed(TableNames.group(topic.name))
         .join()
         .get(new TopicPartition(topic.name, 0));
+  }
+
+  /// By Apache Kafka's client, since ours returns no leader epochs.
+  private static OffsetAndMetadata committed(TableRig.Topic topic) {
+    try (var admin = Admin.create(Map.of("bootstrap.servers", rig.broker.bootstrapServers()))) {
+      return admin
+          .listConsumerGroupOffsets(TableNames.group(topic.name))
+          .partitionsToOffsetAndMetadata()
+          .toCompletionStage()
+          .toCompletableFuture()
+          .join()
+          .get(new org.apache.kafka.common.TopicPartition(topic.name, 0));
+    }
   }
 
   private static void deleteBefore(TableRig.Topic topic, long offset) {
