@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.metadata.command.ElectLeaders;
 import barnabas.metadata.command.MovePartitions;
 import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.Holds;
 import barnabas.sim.ports.Mutant;
 import barnabas.wire.AlterShareGroupOffsetsRequest;
 import barnabas.wire.AlterShareGroupOffsetsResponse;
@@ -49,6 +50,18 @@ final class ShareDivergenceTest {
     cluster.commit(TOPIC, "a", "b", "c");
 
     finish(ACCEPT, "1x1", "2x1", "3x1");
+  }
+
+  @Test
+  void theHoldOfAQueueKeepsTheRecordsAfterAnUncleanElection() {
+    finish(ACCEPT, "0x1", "1x1", "2x1");
+    replaceLeader(4, 5);
+    cluster.commit(TOPIC, "a", "b", "c");
+
+    nodes.configure(ConfigResource.topic(TOPIC), Holds.GROUPS, "g");
+    nodes.world.runFor(70_000);
+
+    assertThat(nodes.<Long>poll(5, TOPIC, 0, partition -> partition.hold().offset())).isOne();
   }
 
   @Test

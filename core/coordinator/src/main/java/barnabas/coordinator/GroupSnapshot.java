@@ -117,12 +117,26 @@ public record GroupSnapshot(
           && (each.topicId.isZero() || each.topicId.equals(topic.id()))
           && each.partition < offsets.size()) {
         offsets.set(each.partition, each.offset);
-        if (stored.partitions(each.topic).get(each.partition) instanceof CommittedOffset commit) {
+        if (each.queue != null) {
+          epochs.set(each.partition, epochBefore(each.queue));
+        } else if (stored.offset(each.topic, each.partition) instanceof CommittedOffset commit) {
           epochs.set(each.partition, commit.leaderEpoch());
         }
       }
     }
     return new TopicOffsets(offsets, epochs);
+  }
+
+  /// The leader epoch of the record before a queue's start offset, or the earliest one that the
+  /// queue has stored; -1 if it has none.
+  private static int epochBefore(ShareProgress queue) {
+    int epoch = CommittedOffset.UNKNOWN_EPOCH;
+    for (ShareProgress.ShareEpoch each : queue.epochs()) {
+      if (epoch < 0 || each.startOffset() < queue.startOffset()) {
+        epoch = each.epoch();
+      }
+    }
+    return epoch;
   }
 
   private static GroupSnapshot of(CoordinatorContext context, String groupId, ShareGroup group) {

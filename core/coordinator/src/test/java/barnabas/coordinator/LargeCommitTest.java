@@ -8,6 +8,9 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetCommitRequest;
 import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestPartition;
 import barnabas.wire.OffsetCommitRequest.OffsetCommitRequestTopic;
+import barnabas.wire.Uuid;
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -18,9 +21,9 @@ class LargeCommitTest {
   private static final short VERSION = 8;
 
   private final MemoryLog log = new MemoryLog();
+  private final FakeTopics topics = new FakeTopics();
   private final GroupCoordinator coordinator =
-      TestCoordinators.loaded(
-          new SimWorld(1).node("n"), TestSettings.CONSUMER, new FakeTopics(), log);
+      TestCoordinators.loaded(new SimWorld(1).node("n"), TestSettings.CONSUMER, topics, log);
 
   @Test
   void oneConsumerCommitsTwelveThousandPartitions() {
@@ -30,6 +33,23 @@ class LargeCommitTest {
   @Test
   void whatFitsIntoNoBatchIsRefused() {
     assertThat(commit(17_000)).containsOnly(ErrorCode.INVALID_COMMIT_OFFSET_SIZE);
+  }
+
+  /// Measured in allocated bytes, which are the same on every machine.
+  @Test
+  void theOffsetsOfAHoldCostTheSameForEachPartition() {
+    topics.put("invoices", 2_000);
+    Uuid id = topics.named("invoices").id();
+    commit(2_000);
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    List<Long> found = new ArrayList<>();
+
+    long before = threads.getCurrentThreadAllocatedBytes();
+    coordinator.offsets("billing", id, answer -> found.addAll(answer.offsets()), _ -> {});
+    long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+
+    assertThat(found).hasSize(2_000).containsOnly(0L);
+    assertThat(bytes / 2_000).isLessThan(2_000);
   }
 
   private List<ErrorCode> commit(int partitions) {
