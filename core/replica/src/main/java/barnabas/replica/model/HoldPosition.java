@@ -60,6 +60,6 @@ public final class HoldPosition {
   /// Whether unread tombstones were removed after the hold had begun to read. A group that moves
   /// may be reading the topic from its start, and need no older tombstones.
   public boolean missesTombstones(LogOffsets log) {
-    return stands && offset > 0 && log.purged > harmlessPurgedOffset;
+    return stands && offset > 0 && offset < log.purged && log.purged > harmlessPurgedOffset;
   }
 }
