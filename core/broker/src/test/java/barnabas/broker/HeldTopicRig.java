@@ -152,7 +152,11 @@ abstract class HeldTopicRig {
   }
 
   List<ProblemKind> problems() {
-    Caller caller = nodes.caller(1);
+    return problems(1);
+  }
+
+  List<ProblemKind> problems(int id) {
+    Caller caller = nodes.caller(id);
     var answer =
         caller.call(
             DescribeActivityRequest.DEFAULT.withScope(ActivityScope.NODE.code()),

@@ -2,6 +2,7 @@ package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.log.readiness.Need;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.image.Holds;
@@ -117,26 +118,45 @@ class HoldsTest extends HeldTopicRig {
   @Test
   void afterAnUncleanElectionAHoldIsAtTheEndOfItsEpoch() {
     start(1, 3, Map.of());
-    create(
-        BY_TIME
-            + " retention.holds=slow min.insync.replicas=1 unclean.leader.election.enable=true");
-    write(2);
-    commit("slow", 0);
-    int leader = nodes.state("t", 0).leader();
-    int epoch = nodes.state("t", 0).leaderEpoch();
-    int[] followers = IntStream.rangeClosed(1, 3).filter(id -> id != leader).toArray();
-    IntStream.of(followers).forEach(nodes::stop);
-    write(3);
-    nodes.kill(leader);
-    nodes.start(followers);
-    nodes.await("an election", () -> nodes.state("t", 0).uncleanEpoch() >= 0);
-    nodes.start(leader);
-    write(6);
+    int epoch = replaceRecords(BY_TIME);
     commit("slow", 5, epoch);
 
     nodes.world.runFor(3 * RETENTION_MS);
 
     assertThat(removedOffsets()).containsOnly(2L);
+  }
+
+  @Test
+  void theEndOfAHoldsEpochIsFoundInRemoteStorage() {
+    start(1, 3, Map.of());
+    int epoch = replaceRecords(BY_TIME + " " + TIERED);
+    nodes.world.runFor(3 * RETENTION_MS);
+
+    commit("slow", 5, epoch);
+    nodes.world.runFor(3 * RETENTION_MS);
+
+    int leader = nodes.state("t", 0).leader();
+    assertThat(nodes.<Long>poll(leader, "t", 0, each -> each.log().startOffset())).isGreaterThan(2);
+    assertThat(nodes.<Long>poll(leader, "t", 0, each -> each.hold().offset())).isEqualTo(2);
+  }
+
+  @Test
+  void anUnloadedLogIsLoadedOnceToFindTheEndOfAHoldsEpoch() {
+    start(1, 3, Map.of("log.unload.idle.ms", "2000"));
+    int epoch = replaceRecords(BY_TIME);
+    commit("slow", 6);
+    nodes.world.runFor(3 * RETENTION_MS);
+    int leader = nodes.state("t", 0).leader();
+    assertThat(isLoaded(leader)).isFalse();
+
+    commit("slow", 1, epoch);
+    nodes.world.runFor(RETENTION_MS);
+
+    assertThat(problems(leader)).containsExactly(ProblemKind.HOLD_EXCEEDED);
+    for (int i = 0; i < 10; i++) {
+      assertThat(isLoaded(leader)).isFalse();
+      nodes.world.runFor(700);
+    }
   }
 
   @Test
@@ -192,5 +212,32 @@ class HoldsTest extends HeldTopicRig {
 
     assertThat(answer.resources().getFirst().refusal().message()).contains("finalize");
     assertThat(nodes.image().configs(ConfigResource.topic("t"))).containsOnlyKeys(Holds.TABLE);
+  }
+
+  /// Creates the topic with a hold at 0. An unclean election replaces the offsets 2 to 4, and the
+  /// log then ends at 8.
+  ///
+  /// @return the leader epoch of the lost records
+  private int replaceRecords(String configs) {
+    create(
+        configs
+            + " retention.holds=slow min.insync.replicas=1 unclean.leader.election.enable=true");
+    write(2);
+    commit("slow", 0);
+    int leader = nodes.state("t", 0).leader();
+    int epoch = nodes.state("t", 0).leaderEpoch();
+    int[] followers = IntStream.rangeClosed(1, 3).filter(id -> id != leader).toArray();
+    IntStream.of(followers).forEach(nodes::stop);
+    write(3);
+    nodes.kill(leader);
+    nodes.start(followers);
+    nodes.await("an election", () -> nodes.state("t", 0).uncleanEpoch() >= 0);
+    nodes.start(leader);
+    write(6);
+    return epoch;
+  }
+
+  private boolean isLoaded(int id) {
+    return nodes.poll(id, "t", 0, partition -> partition.log().isReady(Need.READ));
   }
 }

@@ -14,6 +14,8 @@ import barnabas.metadata.image.Holds;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
 import barnabas.replica.model.HoldPosition;
+import barnabas.replica.model.HoldPosition.KnownEnd;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.Problem;
 import barnabas.wire.ProblemKind;
 import java.util.Collections;
@@ -25,6 +27,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The offsets of a topic's holds, as one poll has found them. Applies the offsets to this broker's
 /// replicas, and reports the holds that are in trouble. Immutable.
@@ -35,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// @param offsets of the groups whose coordinators have answered; at least one
 /// @param intervalMs the time until the next poll
 record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long intervalMs) {
+  private static final Logger LOG = LoggerFactory.getLogger(HeldTopic.class);
+
   /// The warning begins at twice the free space at which holds give way.
   private static final double SPACE_MARGIN_MIN = 1;
 
@@ -56,14 +62,50 @@ record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long i
       int index = partition.id().partition();
       long offset = index < byPartition.size() ? byPartition.get(index) : -1;
       int epoch = index < leaderEpochs.size() ? leaderEpochs.get(index) : -1;
+      HoldPosition position = partition.holdPosition(group);
       if (epoch >= 0 && partition.leadership().mayHaveLostRecordsOf(epoch)) {
-        if (!log.isReady(new Need.Epoch(epoch))) {
-          return;
-        } else if (log.epochs().endOf(epoch, Long.MAX_VALUE) instanceof EpochEnd end) {
-          offset = Math.min(offset, end.endOffset());
+        if (position.endOf(epoch, log.epochs().latest()) < 0) {
+          findEnd(partition, log, epoch, position);
         }
+        long endOffset = position.endOf(epoch, log.epochs().latest());
+        if (endOffset < 0) {
+          return;
+        }
+        offset = Math.min(offset, endOffset);
       }
-      partition.holdPosition(group).update(offset, bounds);
+      position.update(offset, bounds);
+    }
+
+    /// If the search waits for I/O, the next poll uses its result, or repeats it after a failure.
+    private static void findEnd(
+        Partition partition, PartitionLog log, int epoch, HoldPosition position) {
+      var need = new Need.Epoch(epoch);
+      if (!log.isReady(need)) {
+        log.whenReady(
+            need,
+            () -> findEnd(partition, log, epoch, position),
+            refusal -> LOG.debug("a hold of {} stays as it is: {}", partition.id(), refusal));
+        return;
+      }
+      int latest = log.epochs().latest();
+      long local =
+          log.epochs().endOf(epoch, Long.MAX_VALUE) instanceof EpochEnd end
+              ? end.endOffset()
+              : Long.MAX_VALUE;
+      if (local > log.startOffset()
+          || !partition.leadership().mayHaveReplacedRemotely(epoch, log.settings())) {
+        position.remember(new KnownEnd(epoch, latest, local));
+        return;
+      }
+      // A follower refuses, and keeps its position. Only the leader deletes uploaded records.
+      partition.epochEnd(
+          -1,
+          epoch,
+          end -> {
+            if (end.error() == ErrorCode.NONE) {
+              position.remember(new KnownEnd(epoch, latest, end.offset()));
+            }
+          });
     }
   }
 

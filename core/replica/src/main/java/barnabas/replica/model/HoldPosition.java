@@ -1,5 +1,7 @@
 package barnabas.replica.model;
 
+import org.jspecify.annotations.Nullable;
+
 /// The position of one of a topic's holds, as a replica knows it. Owned by the partition's loop.
 ///
 /// Besides the offset, it remembers the removals that happened before the hold needed the records,
@@ -17,11 +19,28 @@ public final class HoldPosition {
   private long harmlessStartOffset = NONE;
   private long harmlessPurgedOffset;
 
+  private @Nullable KnownEnd knownEnd;
+
   /// The offsets of a replica's log.
   ///
   /// @param purged the end of the removed tombstones
   /// @param inSync whether the log has all committed records
   public record LogOffsets(long start, long purged, long end, boolean inSync) {}
+
+  /// The end of the leader epoch that the group has committed. It may take a load of the log or a
+  /// download to find, and is the same in all logs with the same latest epoch.
+  public record KnownEnd(int epoch, int latestEpoch, long endOffset) {}
+
+  public void remember(KnownEnd end) {
+    knownEnd = end;
+  }
+
+  /// The remembered end offset of a leader epoch; -1 if there is none.
+  public long endOf(int epoch, int latestEpoch) {
+    return knownEnd != null && knownEnd.epoch == epoch && knownEnd.latestEpoch == latestEpoch
+        ? knownEnd.endOffset
+        : NONE;
+  }
 
   /// The first offset that the hold needs; -1 if it has none, and needs all records.
   public long offset() {
