@@ -6,8 +6,12 @@ import barnabas.metadata.config.ConfigResource;
 import barnabas.record.BatchBuilder;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimObjectStore.Faults;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.FindCoordinatorRequest;
+import barnabas.wire.FindCoordinatorResponse;
 import barnabas.wire.ProduceResponse;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -110,6 +114,46 @@ class TieredBacklogTest {
     topic.nodes.world.runFor(200_000);
 
     assertThat(topic.listOffset(-2)).isBetween(100L, 130L);
+  }
+
+  @Test
+  void aFailedUploadStoresNoManifestForObjectsThatAHoldKeeps() {
+    var topic = heldDuringAnOutage();
+    long number = topic.pointer().number();
+    while (topic.status().problem() == null) {
+      topic.nodes.world.runFor(50);
+    }
+
+    topic.store.faults(Faults.NONE);
+    topic.awaitOnlyRemote();
+
+    assertThat(topic.pointer().number()).isEqualTo(number + 1);
+  }
+
+  @Test
+  void uploadsStayOverdueWhileAHoldLeavesRetentionNothingToDelete() {
+    var topic = heldDuringAnOutage();
+    topic.write(100);
+
+    topic.nodes.world.runFor(100_000);
+
+    assertThat(topic.status().overdueMs()).isGreaterThan(90_000);
+    assertThat(topic.status().problem()).isNotNull();
+  }
+
+  /// A hold keeps the topic's expired object by its last record, and an upload is due.
+  private static TieredTopic heldDuringAnOutage() {
+    var topic = new TieredTopic(1, "retention.ms", "10000", "retention.holds", "slow");
+    topic.write(2);
+    topic.awaitOnlyRemote();
+    var find = FindCoordinatorRequest.DEFAULT.withCoordinatorKeys(List.of("slow"));
+    topic.call(find, 4, FindCoordinatorResponse.class);
+    topic.await(
+        () -> topic.nodes.caller(1).commit(Requests.commit("slow", "t", 1), 9) == ErrorCode.NONE);
+    topic.nodes.world.runFor(70_000);
+    topic.store.faults(Faults.OUTAGE);
+    topic.write(2);
+    return topic;
   }
 
   private static void append(TieredTopic topic, long timestampMs) {

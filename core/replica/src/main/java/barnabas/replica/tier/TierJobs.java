@@ -162,12 +162,14 @@ final class TierJobs {
     if (policy(next.replica) instanceof TierPolicy policy) {
       TierPolicy.Step step = next(next.replica, policy, next.periodic);
       // Retention goes on although the local records can't be uploaded.
-      boolean trims =
-          step == TierPolicy.Step.UPLOAD
-              && next.failures % 2 == 1
-              && policy.deletion() != TierPolicy.Step.NONE;
-      start(next, policy, trims ? TierPolicy.Step.TRIM : step);
+      TierPolicy.Step deletion =
+          step == TierPolicy.Step.UPLOAD && next.failures > 0 && !next.postponesUpload
+              ? policy.deletion()
+              : TierPolicy.Step.NONE;
+      next.postponesUpload = deletion != TierPolicy.Step.NONE;
+      start(next, policy, next.postponesUpload ? deletion : step);
     } else {
+      next.postponesUpload = false;
       ended(next, null);
     }
   }
@@ -229,6 +231,11 @@ final class TierJobs {
     if (failure != null) {
       failed(backlog, failure);
       return;
+    } else if (backlog.postponesUpload) {
+      // The upload keeps its problem and its backoff.
+      enqueue(backlog);
+      freeSlot();
+      return;
     }
     failuresInARow = 0;
     backlogs.remove(backlog.replica);
@@ -273,6 +280,9 @@ final class TierJobs {
     private final long sinceNanos;
     private int failures;
     private @Nullable String problem;
+
+    /// Whether the last job deletes objects in place of an upload that has failed.
+    private boolean postponesUpload;
 
     Backlog(LocalReplica replica, boolean periodic, long sinceNanos) {
       this.replica = replica;
