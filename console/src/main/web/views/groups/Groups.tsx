@@ -9,9 +9,7 @@ import { Card, Page } from "../../ui/Page";
 import { Await, Empty, NoMatch, SilentBrokers } from "../../ui/states";
 import { type Column, Table } from "../../ui/Table";
 import { lagColumns } from "./lag";
-
-/** Of the groups of SQL queries. */
-const INTERNAL_PREFIX = "_barnabas_";
+import { isOfService } from "./service";
 
 const NAME: Column<GroupSummary> = {
   title: "Group",
@@ -48,8 +46,7 @@ export function Groups() {
   const shown = useMemo(
     () =>
       (all ?? []).filter(
-        (group) =>
-          (internal || !group.id.startsWith(INTERNAL_PREFIX)) && (matches(group.id) || group.topics.some(matches)),
+        (group) => (internal || !isOfService(group.id)) && (matches(group.id) || group.topics.some(matches)),
       ),
     [all, filter, internal],
   );

@@ -8,6 +8,7 @@ import { Checkbox } from "../../ui/controls";
 import { FormDialog } from "../../ui/dialog";
 import { numberOrUndefined, parseSettings, SelectField, TextField, useFields } from "../../ui/form";
 import { Notice } from "../../ui/states";
+import { isOfService } from "../groups/service";
 import { Preview, TargetFields, targetOf } from "../offsets";
 
 const RETENTIONS = ["1 hour", "1 day", "7 days", "30 days", "Forever"];
@@ -95,7 +96,7 @@ export function CreateTopic() {
 export function AddPartitions({ topic }: { topic: TopicDetails }) {
   const present = topic.partitions.length;
   const [values, bind] = useFields({ total: String(present + 1) });
-  const groups = [...new Set(topic.activity.lags.map((lag) => lag.group))].filter((id) => !id.startsWith("_barnabas_"));
+  const groups = [...new Set(topic.activity.lags.map((lag) => lag.group))].filter((id) => !isOfService(id));
   const add = async () => {
     await call("PATCH /topics/{topic}", { topic: topic.name, partitions: Number(values.total) });
     return `${topic.name} now has ${values.total} partitions.`;

@@ -10,6 +10,7 @@ import barnabas.client.Admin;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
@@ -256,7 +257,7 @@ public record TopicsCommand(Terminal terminal) {
           new Activity(admin, cluster.brokers().keySet())
               .topic(topic, Long.MAX_VALUE).lags().stream()
                   .map(Activity.PartitionLag::group)
-                  .filter(group -> !group.startsWith("_barnabas_"))
+                  .filter(group -> !InternalTopic.isOfService(group))
                   .distinct()
                   .sorted()
                   .collect(Collectors.joining(", "));

@@ -90,6 +90,9 @@ class TopicsCommandTest {
           .run("groups", "reset", "of-" + topic, "--topic", topic, "--to-earliest", "--execute")
           .done();
     }
+    for (String own : List.of("_barnabas_query", "barnabas-connect-cluster")) {
+      broker.run("groups", "reset", own, "--topic", "watched", "--to-earliest", "--execute").done();
+    }
 
     var result = broker.run("topics", "alter", "watched", "--partitions", "5");
 
