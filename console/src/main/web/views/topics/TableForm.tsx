@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import type { TableRow } from "#api";
 import { call } from "../../api/client";
 import { useApi, useSettled } from "../../api/load";
-import { plural } from "../../format";
+import { capitalized, plural } from "../../format";
 import { Checkbox } from "../../ui/controls";
 import { FormDialog } from "../../ui/dialog";
 import { TextField } from "../../ui/form";
@@ -56,7 +56,7 @@ export function TableForm({ topic, table }: { topic: string; table?: TableRow | 
           <>
             {warnings.map((warning) => (
               <Notice key={warning} tone="warning">
-                {warning.charAt(0).toUpperCase() + warning.slice(1)}
+                {capitalized(warning)}
               </Notice>
             ))}
             {leavesOldRows && <Notice>The change applies only to new rows, unless you write the table again.</Notice>}
