@@ -78,6 +78,7 @@ public final class CatalogReader {
       TableStatus last = statuses.getOrDefault(each.getKey(), TableStatus.starting(each.getKey()));
       statuses.put(each.getKey(), last.under(each.getValue()));
     }
+    TableNames names = names();
     List<TablesReport.TableRow> rows = new ArrayList<>();
     for (TableStatus status : statuses.values()) {
       String topic = status.topic();
@@ -96,7 +97,7 @@ public final class CatalogReader {
                 : -1;
         rows.add(
             new TablesReport.TableRow(
-                names().rows(topic),
+                names.rows(topic),
                 shown,
                 lag,
                 abandoned.getOrDefault(topic, List.of()),
@@ -106,8 +107,8 @@ public final class CatalogReader {
     return new TablesReport(
         trouble,
         !settings.keys().text(TableSettings.CATALOG_CONFIG).isEmpty(),
-        names().kind(),
-        names().namespace(),
+        names.kind(),
+        names.namespace(),
         rows);
   }
 

@@ -298,8 +298,8 @@ public final class RestCatalog implements Endpoint<JettyExchange> {
 
   /// With those of an earlier `iceberg.namespace`.
   private Set<String> namespaces() throws IOException {
-    Set<String> all =
-        new TreeSet<>(List.of(reader.names().namespace(), reader.names().errorsNamespace()));
+    TableNames names = reader.names();
+    Set<String> all = new TreeSet<>(List.of(names.namespace(), names.errorsNamespace()));
     reader.log().tables().forEach(each -> all.add(each.name().replaceFirst("\\..*", "")));
     return all;
   }
