@@ -52,7 +52,8 @@ record DroppedRows(
     return count(deleted(), deleted(), "%s, whose records retention has deleted");
   }
 
-  /// The loss of new tables that have caught up with the topic.
+  /// The loss of new tables that have caught up with the topic. It reads all their files, and so
+  /// fails if one is missing or damaged.
   Loss compare(PinnedTable staged, @Nullable PinnedTable errors) {
     boolean hasKeys =
         Layout.stored(staged, config) instanceof Layout layout
@@ -85,6 +86,7 @@ record DroppedRows(
     }
     kept.flush();
     if (count(Dropped.NONE, lacking, GONE).text().isEmpty()) {
+      staged.forEachSource(_ -> {});
       return predict();
     }
     staged.forEachSource(keep);

@@ -48,6 +48,12 @@ final class TableRewrite {
   /// The last block for counted rows, which are costly to count again.
   private @Nullable Blocked block;
 
+  /// Saves each round of a staged table the loading of the old one.
+  private @Nullable OldTable old;
+
+  /// @param version its metadata file
+  private record OldTable(String version, Position position) {}
+
   /// @param location the entry's next one; empty to remove it
   private record Step(Entry entry, String location) {}
 
@@ -160,19 +166,22 @@ final class TableRewrite {
   /// is unreadable, its offsets are unknown, so all records are held.
   List<CommittedOffset> heldOffsets(
       TableConfig config, TopicBounds bounds, List<CommittedOffset> staged) {
-    Position from;
+    String name = context.names().rows(topic);
     try {
-      PinnedTable old = context.catalog().load(context.names().rows(topic), topic);
-      if (old == null) {
-        return staged;
+      if (old == null || !old.version.equals(context.catalog().version(name))) {
+        PinnedTable table = context.catalog().load(name, topic);
+        if (table == null) {
+          return staged;
+        }
+        old =
+            new OldTable(table.metadata().metadataFileLocation(), Position.parse(table.position()));
       }
-      from = Position.parse(old.position());
     } catch (NotFoundException | UncheckedIOException | ToolFailure e) {
       LOG.debug("the old table of {} is unreadable, so all records are held", topic, e);
       return bounds.startOffsets().stream().map(CommittedOffset::of).toList();
     }
     List<CommittedOffset> offsets =
-        new TopicReader(log().admin(), config, bounds, from, Losses.ignored())
+        new TopicReader(log().admin(), config, bounds, old.position, Losses.ignored())
             .position(0, Map.of())
             .committed();
     return IntStream.range(0, staged.size())
@@ -186,13 +195,14 @@ final class TableRewrite {
   void seal(
       TableConfig config, TopicBounds bounds, PinnedTable staged, @Nullable PinnedTable errors) {
     String token = config.rewriteToken();
-    if (!config.resumeToken().equals(lossToken(token))) {
+    if (config.resumeToken().equals(lossToken(token))) {
+      // No accepted loss lets a table with a missing or damaged file replace the old one.
+      staged.forEachSource(_ -> {});
+      if (errors != null) {
+        errors.forEachSource(_ -> {});
+      }
+    } else {
       requireNoLoss(config, bounds, staged, errors);
-    }
-    // No accepted loss lets a table with a missing or damaged file replace the old one.
-    staged.forEachSource(_ -> {});
-    if (errors != null) {
-      errors.forEachSource(_ -> {});
     }
     Entry entry = log().catchUp().entry(context.names().staged(token).rows(topic));
     if (!entry.location().equals(staged.metadata().metadataFileLocation())) {

@@ -221,6 +221,27 @@ class RewriteTest {
     assertThat(topic.rows()).containsExactly("a", "b");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"append", "upsert"})
+  void aTableThatLacksAFileIsNotPublishedAfterItsComparison(String mode) throws IOException {
+    var topic = rig.topic("iceberg.mode=" + mode);
+    topic.send("k", "a");
+    topic.write();
+    deleteBefore(topic, 1);
+    topic.send("l", "b");
+    topic.change(null, Inference.NEVER, true);
+    topic.run(topic.writer);
+    String name = rig.context.names().staged(topic.config().rewriteToken()).rows(topic.name);
+    PinnedTable staged = rig.context.catalog().load(name, topic.name);
+    var file = TableRig.filesWithoutDeletes(staged.table()).getFirst();
+    Files.delete(Path.of(URI.create(file.location())));
+    var rewrite = new TableRewrite(rig.context, topic.name);
+    var bounds = TopicBounds.read(rig.context.log().admin(), topic.name);
+
+    assertThatThrownBy(() -> rewrite.seal(topic.config(), bounds, staged, null))
+        .hasMessageContaining(file.location());
+  }
+
   @Test
   void rejectedRecordsThatOnlyTheErrorTableHasBlockTheSwitch() {
     var topic = rig.topic("iceberg.json.columns=n INT");
