@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;
 import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.DataFile;
@@ -71,7 +72,7 @@ public record StoredFile(Table table, DataFile data, List<DeleteFile> deletes) {
       read(
           file,
           columns,
-          Long.MAX_VALUE,
+          () -> false,
           (row, _) -> {
             if (own || data.location().equals(row.get(1, String.class))) {
               rows.set(Math.toIntExact(row.get(0, Long.class)));
@@ -89,26 +90,26 @@ public record StoredFile(Table table, DataFile data, List<DeleteFile> deletes) {
   /// As [#forEachRow], but stops after `rowsMax` rows.
   long forFirstRows(Schema projection, long rowsMax, ObjIntConsumer<StructLike> visitor) {
     BitSet deleted = deletedBy(deletes);
-    long count = Math.min(rowsMax, data.recordCount() - deleted.cardinality());
-    int end = 0;
-    for (long left = count; left > 0 && count == rowsMax; left--) {
-      end = deleted.nextClearBit(end) + 1;
-    }
+    long[] count = {0};
     read(
         data,
         projection,
-        count == rowsMax ? end : Long.MAX_VALUE,
+        () -> count[0] >= rowsMax,
         (row, position) -> {
           if (!deleted.get(position)) {
             visitor.accept(row, position);
+            count[0]++;
           }
         });
-    return count;
+    return count[0];
   }
 
   /// Verifies the pages, since a merge would give damaged rows new checksums.
   private void read(
-      ContentFile<?> file, Schema projection, long end, ObjIntConsumer<StructLike> visitor) {
+      ContentFile<?> file,
+      Schema projection,
+      BooleanSupplier hasEnough,
+      ObjIntConsumer<StructLike> visitor) {
     int position = 0;
     var options =
         ParquetReadOptions.builder(new PlainParquetConfiguration())
@@ -128,7 +129,7 @@ public record StoredFile(Table table, DataFile data, List<DeleteFile> deletes) {
             true)) {
       for (StructLike row : rows) {
         visitor.accept(row, position++);
-        if (position >= end) {
+        if (hasEnough.getAsBoolean()) {
           return;
         }
       }
