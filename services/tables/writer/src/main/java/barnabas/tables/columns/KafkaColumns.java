@@ -126,7 +126,8 @@ public final class KafkaColumns {
     return struct.type().asStructType().fields().stream().map(NestedField::name).toList();
   }
 
-  private static @Nullable ByteBuffer copy(@Nullable ByteBuffer bytes) {
+  /// Copies a key, a value or a header's value, which is valid only until the next fetch.
+  public static @Nullable ByteBuffer copy(@Nullable ByteBuffer bytes) {
     return bytes == null ? null : ByteBuffer.wrap(Bytes.copy(bytes));
   }
 }

@@ -1,18 +1,17 @@
 package barnabas.tables.writer;
 
+import static barnabas.tables.columns.KafkaColumns.copy;
+
 import barnabas.admin.connection.BlockingAdmin;
-import barnabas.auth.Bytes;
 import barnabas.client.TopicPartition;
 import barnabas.record.Header;
 import barnabas.record.Record;
 import barnabas.sql.format.SchemaInference;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// Reads the oldest and the newest committed records of a topic's partitions. Owned by one thread.
 final class TopicSample implements TopicReader.Sink {
@@ -80,9 +79,5 @@ final class TopicSample implements TopicReader.Sink {
   @Override
   public boolean isFull() {
     return recordsLeft <= 0 || bytesLeft <= 0;
-  }
-
-  private static @Nullable ByteBuffer copy(@Nullable ByteBuffer bytes) {
-    return bytes == null ? null : ByteBuffer.wrap(Bytes.copy(bytes));
   }
 }
