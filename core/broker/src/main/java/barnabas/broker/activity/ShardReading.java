@@ -102,9 +102,12 @@ final class ShardReading {
       addProblem(partition, tier.row(), true, tier.damage());
       addProblem(partition, tier.row(), false, tier.delay());
     }
+    if (scope == SampleScope.IDLE) {
+      return;
+    }
     PartitionCounts.Reading counts = partition.counts().read();
     PartitionLog log = partition.isLeading() ? partition.log() : null;
-    if ((counts.bytes() > 0 && scope != SampleScope.IDLE) || (complete && log != null)) {
+    if (counts.bytes() > 0 || (complete && log != null)) {
       partitions.add(
           new PartitionCounters(
               partition.id().topicId(),

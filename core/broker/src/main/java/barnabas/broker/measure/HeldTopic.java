@@ -166,9 +166,9 @@ record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long i
       }
     }
     long nowMs = owner.loop().wallMs();
-    if (HoldEstimate.ofFirstOnDisk(partition, log) instanceof HoldEstimate onDisk
-        && onDisk.hasExpired(nowMs)
-        && new TierAccess(log).spaceMargin() < SPACE_MARGIN_MIN) {
+    if (new TierAccess(log).spaceMargin() < SPACE_MARGIN_MIN
+        && HoldEstimate.ofFirstOnDisk(partition, log) instanceof HoldEstimate onDisk
+        && onDisk.hasExpired(nowMs)) {
       return lacksSpace(owner, partition, slowest);
     } else if (partition.isLeading()
         && offset < 0

@@ -54,6 +54,7 @@ final class LagPoll {
   private final List<Subject> subjects = new ArrayList<>();
 
   private final Map<Integer, Integer> readsByBroker = new HashMap<>();
+  private final Map<String, List<String>> holdsByTopic = new HashMap<>();
 
   /// Brokers that are not waited for a second time.
   private final Set<Integer> silent = new HashSet<>();
@@ -201,7 +202,10 @@ final class LagPoll {
                 last.oldest().settled(),
                 last.appendedBytes());
     subjects.add(new Subject(place, committed, position.finished()));
-    boolean holds = Holds.of(asking.image(), place.topic()).contains(place.group());
+    boolean holds =
+        holdsByTopic
+            .computeIfAbsent(place.topic(), topic -> Holds.of(asking.image(), topic))
+            .contains(place.group());
     return new Question(
         subjects.size() - 1, place.topicId(), place.partition(), committed, known, holds);
   }
