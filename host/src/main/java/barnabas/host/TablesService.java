@@ -18,6 +18,7 @@ import barnabas.http.Endpoint;
 import barnabas.http.HttpError;
 import barnabas.http.jetty.JettyExchange;
 import barnabas.metadata.command.TopicSettings;
+import barnabas.metadata.config.ConfigRange;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Features;
@@ -78,7 +79,7 @@ final class TablesService extends Service<String> implements CatalogProvider {
     for (var each : image.configs().entrySet()) {
       Map<String, String> own = each.getValue();
       if (each.getKey().kind() == ConfigResource.Kind.TOPIC
-          && Boolean.parseBoolean(own.getOrDefault(TopicSettings.TABLE, "").strip())
+          && ConfigRange.isTrue(own, TopicSettings.TABLE)
           && own.getOrDefault(TopicSettings.IMPORT_SOURCE, "").isBlank()) {
         found.put(each.getKey().name(), forWriter(own, configs, image));
       }

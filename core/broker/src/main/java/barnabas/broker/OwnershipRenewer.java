@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.broker.shard.Shard;
 import barnabas.metadata.command.SetOwnership;
 import barnabas.metadata.command.TopicSettings;
+import barnabas.metadata.config.ConfigRange;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterDelta;
@@ -127,8 +128,7 @@ final class OwnershipRenewer {
 
   private void findTable(ConfigResource resource) {
     if (store == Ownership.Store.TABLES && resource.kind() == ConfigResource.Kind.TOPIC) {
-      String table = shard.image().configs(resource).getOrDefault(TopicSettings.TABLE, "");
-      if (Boolean.parseBoolean(table.strip())) {
+      if (ConfigRange.isTrue(shard.image().configs(resource), TopicSettings.TABLE)) {
         tables.add(resource.name());
       } else {
         tables.remove(resource.name());

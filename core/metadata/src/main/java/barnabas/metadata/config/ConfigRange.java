@@ -2,6 +2,7 @@ package barnabas.metadata.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Validates a config value against its key's type and range. A range is `1..`, `0..1`, `{a,b}`
@@ -155,6 +156,11 @@ public final class ConfigRange {
       }
     }
     return "it must be one of " + choices.replace(",", ", ") + ".";
+  }
+
+  /// Whether configs set a boolean key to true.
+  public static boolean isTrue(Map<String, String> configs, String key) {
+    return Boolean.parseBoolean(configs.getOrDefault(key, "").trim());
   }
 
   /// The elements of a list's value, trimmed.

@@ -1,5 +1,6 @@
 package barnabas.metadata.image;
 
+import static barnabas.metadata.config.ConfigRange.isTrue;
 import static barnabas.wire.ErrorCode.INVALID_CONFIG;
 
 import barnabas.metadata.config.ConfigRange;
@@ -80,9 +81,5 @@ public final class Holds {
     return ConfigRange.elements(own.getOrDefault(GROUPS, "")).stream()
         .filter(each -> !each.isEmpty())
         .toList();
-  }
-
-  private static boolean isTrue(Map<String, String> own, String key) {
-    return Boolean.parseBoolean(own.getOrDefault(key, "").strip());
   }
 }

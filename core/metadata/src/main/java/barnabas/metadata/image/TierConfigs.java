@@ -1,5 +1,7 @@
 package barnabas.metadata.image;
 
+import static barnabas.metadata.config.ConfigRange.isTrue;
+
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.Verdict;
@@ -179,9 +181,5 @@ public record TierConfigs(Configs configs, ClusterImage image, Map<String, Strin
 
   private static boolean exceeds(long value, long limit) {
     return limit >= 0 && (value < 0 || value > limit);
-  }
-
-  private static boolean isTrue(Map<String, String> configs, String key) {
-    return Boolean.parseBoolean(configs.getOrDefault(key, "").trim());
   }
 }
