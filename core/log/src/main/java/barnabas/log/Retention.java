@@ -3,6 +3,7 @@ package barnabas.log;
 import barnabas.log.file.LogSummary;
 import barnabas.log.retention.Hold;
 import barnabas.log.retention.LogRemoval;
+import barnabas.log.retention.SegmentRetentionInfo;
 import barnabas.world.Disk;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -137,12 +138,11 @@ record Retention(
       return false;
     }
     CompactionConfig compaction = settings.compaction();
-    long laterBytes = log.sizeBytes() - log.firstSegmentBytes();
-    // A summary lacks the end of the first segment. The earliest possible end holds the least.
-    long firstEnd = log.segmentCount() > 1 ? log.entry().startOffset() + 1 : log.endOffset();
+    SegmentRetentionInfo first = UnloadedLog.firstSegment(log);
     boolean expired =
-        isTooOld(log.firstSegmentMs()) || (log.segmentCount() > 1 && isTooMuch(laterBytes));
-    return (expired && !hold.keeps(firstEnd, nowMs - log.firstSegmentMs(), laterBytes))
+        isTooOld(first.newestMs()) || (!first.active() && isTooMuch(first.bytesBehind()));
+    return (expired
+            && !hold.keeps(first.nextOffset(), nowMs - first.newestMs(), first.bytesBehind()))
         || log.entry().startOffset() == log.endOffset()
         || (tiered && !log.small() && settings.retentionBytes() == 0)
         || (compaction.enabled()

@@ -84,7 +84,7 @@ public record TierAccess(PartitionLog log) {
   /// The first segment of an unloaded log, which knows no other; null for a loaded log.
   public @Nullable SegmentRetentionInfo unloadedFirstSegment() {
     return log.residency().content() instanceof UnloadedLog unloaded
-        ? unloaded.firstSegment()
+        ? UnloadedLog.firstSegment(unloaded.summary)
         : null;
   }
 

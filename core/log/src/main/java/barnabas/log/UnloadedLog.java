@@ -38,13 +38,13 @@ final class UnloadedLog extends LogContent {
     return summary.purgedOffset();
   }
 
-  /// Its next offset is a lower bound.
-  SegmentRetentionInfo firstSegment() {
+  /// A summary lacks the end of a closed segment, so the next offset is the earliest possible one.
+  static SegmentRetentionInfo firstSegment(LogSummary log) {
     return new SegmentRetentionInfo(
-        summary.firstSegmentMs(),
-        offsets.start() + 1,
-        summary.sizeBytes() - summary.firstSegmentBytes(),
-        segmentCount() == 1);
+        log.firstSegmentMs(),
+        log.segmentCount() > 1 ? log.entry().startOffset() + 1 : log.endOffset(),
+        log.sizeBytes() - log.firstSegmentBytes(),
+        log.segmentCount() == 1);
   }
 
   @Override
