@@ -17,8 +17,7 @@ class HoldLimitsTest extends HeldTopicRig {
   @ParameterizedTest
   @ValueSource(strings = {BY_TIME, BY_TIME + " " + TIERED, COMPACTED, COMPACTED + " " + TIERED})
   void aHoldGivesWayAtItsAgeAfterAWarning(String kind) {
-    start(1, 1, Map.of());
-    create(kind + " retention.holds=slow retention.hold.max.ms=300000");
+    startHeld(kind + " retention.hold.max.ms=300000");
     write(4);
     commit("slow", 1);
 
@@ -36,8 +35,7 @@ class HoldLimitsTest extends HeldTopicRig {
   @ParameterizedTest
   @ValueSource(strings = {BY_TIME, BY_TIME + " " + TIERED})
   void aHoldGivesWayAtItsSize(String kind) {
-    start(1, 1, Map.of());
-    create(kind + " retention.holds=slow retention.hold.max.bytes=" + 5 * RECORD_BYTES);
+    startHeld(kind + " retention.hold.max.bytes=" + 5 * RECORD_BYTES);
     commit("slow", 0);
 
     write(10);
@@ -48,18 +46,16 @@ class HoldLimitsTest extends HeldTopicRig {
 
   @Test
   void aHoldWarnsAndThenGivesWayBeforeTheDiskIsFull() {
-    start(1, 1, Map.of());
-    create(BY_TIME + " retention.holds=slow");
+    startHeld(BY_TIME);
     write(8);
     commit("slow", 0);
-    var disk = nodes.machine(1).medium("data");
 
-    disk.capacity(4 * disk.usedBytes());
+    limitDisk(4);
     nodes.world.runFor(3 * RETENTION_MS);
     assertThat(removedOffsets()).containsExactly(0L);
     assertThat(problems()).containsExactly(ProblemKind.HOLD_LACKS_SPACE);
 
-    disk.capacity(disk.usedBytes() * 3 / 2);
+    limitDisk(1.5);
     nodes.world.runFor(5 * RETENTION_MS);
     assertThat(removedOffsets()).containsExactly(8L);
     assertThat(problems()).containsExactly(ProblemKind.HOLD_EXCEEDED);
@@ -67,12 +63,10 @@ class HoldLimitsTest extends HeldTopicRig {
 
   @Test
   void aGroupIsWarnedByTheOrdinaryRetentionIfTheDiskIsNearlyFullAlready() {
-    start(1, 1, Map.of());
-    create("retention.ms=300000 retention.holds=slow");
+    startHeld("retention.ms=300000");
     write(8);
     commit("slow", 0);
-    var disk = nodes.machine(1).medium("data");
-    disk.capacity(disk.usedBytes() * 3 / 2);
+    limitDisk(1.5);
 
     nodes.world.runFor(270_000);
 
@@ -82,38 +76,24 @@ class HoldLimitsTest extends HeldTopicRig {
 
   @Test
   void aHoldDoesNotFillTheDiskWhileUploadsAreSwitchedOff() {
-    start(1, 1, Map.of());
-    create(BY_TIME + " " + TIERED + " retention.holds=slow");
+    holdObjectsWithoutUploads();
     write(4);
-    commit("slow", 0);
-    nodes.world.runFor(RETENTION_MS);
-    nodes.configure(ConfigResource.topic("t"), "local.retention.ms", "-2");
-    nodes.configure(ConfigResource.topic("t"), "remote.log.copy.disable", "true");
-    write(4);
-    var disk = nodes.machine(1).medium("data");
 
-    disk.capacity(4 * disk.usedBytes());
+    limitDisk(4);
     nodes.world.runFor(3 * RETENTION_MS);
     assertThat(removedOffsets()).containsExactly(0L);
     assertThat(problems()).containsExactly(ProblemKind.HOLD_LACKS_SPACE);
 
-    disk.capacity(disk.usedBytes() * 3 / 2);
+    limitDisk(1.5);
     nodes.world.runFor(5 * RETENTION_MS);
     assertThat(removedOffsets()).containsExactly(8L);
   }
 
   @Test
   void aNearlyFullDiskLeavesHeldObjectsThatTakeNoneOfIt() {
-    start(1, 1, Map.of());
-    create(BY_TIME + " " + TIERED + " retention.holds=slow");
-    write(4);
-    commit("slow", 0);
-    nodes.world.runFor(RETENTION_MS);
-    nodes.configure(ConfigResource.topic("t"), "local.retention.ms", "-2");
-    nodes.configure(ConfigResource.topic("t"), "remote.log.copy.disable", "true");
-    var disk = nodes.machine(1).medium("data");
+    holdObjectsWithoutUploads();
 
-    disk.capacity(disk.usedBytes() * 3 / 2);
+    limitDisk(1.5);
     nodes.world.runFor(5 * RETENTION_MS);
 
     assertThat(removedOffsets()).containsExactly(0L);
@@ -152,10 +132,7 @@ class HoldLimitsTest extends HeldTopicRig {
 
   @Test
   void theSizeLimitOfTombstonesHasAWarning() {
-    start(1, 1, Map.of());
-    create(
-        "delete.retention.ms=1000 retention.holds=slow retention.hold.max.bytes="
-            + 5 * RECORD_BYTES);
+    startHeld("delete.retention.ms=1000 retention.hold.max.bytes=" + 5 * RECORD_BYTES);
     write(4);
     nodes.configure(ConfigResource.topic("t"), "cleanup.policy", "compact");
     write(2);
@@ -205,8 +182,7 @@ class HoldLimitsTest extends HeldTopicRig {
   @ParameterizedTest
   @ValueSource(strings = {BY_TIME, BY_TIME + " " + TIERED})
   void aHoldWithoutAnOffsetIsWarnedAndToldOfItsLoss(String kind) {
-    start(1, 1, Map.of());
-    create(kind + " retention.holds=slow retention.hold.max.ms=300000");
+    startHeld(kind + " retention.hold.max.ms=300000");
     write(4);
 
     nodes.world.runFor(3 * RETENTION_MS);
@@ -220,5 +196,27 @@ class HoldLimitsTest extends HeldTopicRig {
     commit("slow", 4);
     nodes.world.runFor(RETENTION_MS);
     assertThat(problems()).isEmpty();
+  }
+
+  /// Starts one broker, and creates the topic with the hold `slow`.
+  private void startHeld(String configs) {
+    start(1, 1, Map.of());
+    create(configs + " retention.holds=slow");
+  }
+
+  /// Uploads four records that the hold keeps, and then switches uploads off.
+  private void holdObjectsWithoutUploads() {
+    startHeld(BY_TIME + " " + TIERED);
+    write(4);
+    commit("slow", 0);
+    nodes.world.runFor(RETENTION_MS);
+    nodes.configure(ConfigResource.topic("t"), "local.retention.ms", "-2");
+    nodes.configure(ConfigResource.topic("t"), "remote.log.copy.disable", "true");
+  }
+
+  /// @param multiple the disk's capacity, as a multiple of its used space
+  private void limitDisk(double multiple) {
+    var disk = nodes.machine(1).medium("data");
+    disk.capacity((long) (multiple * disk.usedBytes()));
   }
 }
