@@ -37,13 +37,25 @@ def trino(cluster, catalog):
         f"node.environment=test\nnode.bind-ip=127.0.0.1\nnode.internal-address=127.0.0.1\n"
         f"http-server.http.port={port}\ndiscovery.uri={url}\nplugin.dir={home}/plugin\n")
 
-    def query(text):
+    def attempt(text):
         user = {"X-Trino-User": "test"}
         page, rows = cluster.http.post(f"{url}/v1/statement", text, headers=user, timeout=WAIT_S).json(), []
         while "nextUri" in page:
             page = cluster.http.get(page["nextUri"], headers=user, timeout=WAIT_S).json()
             rows += page.get("data", [])
-        assert "error" not in page, page["error"]
+        return page.get("error", {}), rows
+
+    def query(text):
+        error, rows = {}, []
+
+        def finds_node():
+            nonlocal error, rows
+            error, rows = attempt(text)
+            return error.get("errorName") != "NO_NODES_AVAILABLE"
+
+        # Trino accepts queries before it has discovered its own node.
+        eventually("Trino has a node for the catalog", finds_node)
+        assert not error, error
         return rows
 
     with server([TRINO / "bin/java", "-Xmx1g", "-XX:TieredStopAtLevel=1", "-Djdk.attach.allowAttachSelf=true",
