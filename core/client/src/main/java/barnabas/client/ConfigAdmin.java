@@ -4,6 +4,7 @@ import barnabas.wire.DescribeConfigsRequest;
 import barnabas.wire.DescribeConfigsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.IncrementalAlterConfigsRequest;
+import barnabas.wire.IncrementalAlterConfigsRequest.AlterConfigsResource;
 import barnabas.wire.IncrementalAlterConfigsResponse;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import barnabas.wire.ListConfigResourcesRequest;
@@ -12,6 +13,7 @@ import barnabas.wire.ResponseMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -156,10 +158,31 @@ public final class ConfigAdmin {
             .withName(key)
             .withConfigOperation(add ? APPEND : SUBTRACT)
             .withValue(element);
-    ask(resource, alteration(resource, List.of(change)), altered(), outcome);
+    var all = new AlterConfigsResource(resource.kind().code, resource.name(), List.of(change));
+    ask(resource, alteration(List.of(all)), altered(), outcome);
+  }
+
+  /// Changes the configs of several topics in one request, each topic's atomically.
+  public void alterTopics(
+      Map<String, SortedMap<String, @Nullable String>> byTopic,
+      Reply<AlterConfigsResourceResponse> outcome) {
+    List<AlterConfigsResource> all = new ArrayList<>();
+    byTopic.forEach((topic, changes) -> all.add(change(Resource.topic(topic), changes)));
+    admin.anywhere(alteration(all), altered(), outcome);
   }
 
   private Call<IncrementalAlterConfigsResponse> alteration(
+      Resource resource, SortedMap<String, @Nullable String> changes) {
+    return alteration(List.of(change(resource, changes)));
+  }
+
+  private Call<IncrementalAlterConfigsResponse> alteration(List<AlterConfigsResource> changes) {
+    return admin.call(
+        IncrementalAlterConfigsRequest.DEFAULT.withResources(changes),
+        IncrementalAlterConfigsResponse.class);
+  }
+
+  private static AlterConfigsResource change(
       Resource resource, SortedMap<String, @Nullable String> changes) {
     List<IncrementalAlterConfigsRequest.AlterableConfig> given = new ArrayList<>();
     changes.forEach(
@@ -169,17 +192,7 @@ public final class ConfigAdmin {
                     .withName(key)
                     .withConfigOperation(value == null ? DELETE : SET)
                     .withValue(value)));
-    return alteration(resource, given);
-  }
-
-  private Call<IncrementalAlterConfigsResponse> alteration(
-      Resource resource, List<IncrementalAlterConfigsRequest.AlterableConfig> given) {
-    IncrementalAlterConfigsRequest request =
-        IncrementalAlterConfigsRequest.DEFAULT.withResources(
-            List.of(
-                new IncrementalAlterConfigsRequest.AlterConfigsResource(
-                    resource.kind().code, resource.name(), given)));
-    return admin.call(request, IncrementalAlterConfigsResponse.class);
+    return new AlterConfigsResource(resource.kind().code, resource.name(), given);
   }
 
   private static Admin.Part<IncrementalAlterConfigsResponse, AlterConfigsResourceResponse>

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// Nothing expires during a rebalance, while the group has pending transactional offsets, or if its
 /// members' subscriptions are unknown. Nor do the offsets in a topic that names the group as a
 /// hold: the group would return without its position, and skip or repeat the records that were
-/// kept.
+/// kept. On a standby, whose groups run elsewhere, the retention begins at the promotion.
 final class OffsetExpiry {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetExpiry.class);
 
@@ -103,12 +103,13 @@ final class OffsetExpiry {
       emptySinceMs = streams.value().emptySinceMs();
     }
     StoredOffsets offsets = context.stored().offsets(groupId);
+    long sinceMs = Math.max(emptySinceMs, context.topics().offsetsKeptSinceMs(nowMs));
     int left = 0;
     for (String topic : offsets.topics()) {
       boolean stays = read.test(topic) || context.topics().isHeldBy(topic, groupId);
       for (var each : offsets.partitions(topic).entrySet()) {
         if (context.topics().isDeleted(each.getValue().topicId())
-            || (!stays && expiresMs(each.getValue(), emptySinceMs) <= nowMs)) {
+            || (!stays && expiresMs(each.getValue(), sinceMs) <= nowMs)) {
           gone.add(new RemoveStored.Offset(groupId, topic, each.getKey()));
         } else {
           left++;
@@ -131,9 +132,9 @@ final class OffsetExpiry {
     };
   }
 
-  private long expiresMs(CommittedOffset offset, long emptySinceMs) {
+  private long expiresMs(CommittedOffset offset, long sinceMs) {
     return offset.expiresMs() >= 0
         ? offset.expiresMs()
-        : Math.max(offset.committedMs(), emptySinceMs) + context.settings().offsetsRetentionMs();
+        : Math.max(offset.committedMs(), sinceMs) + context.settings().offsetsRetentionMs();
   }
 }

@@ -27,7 +27,9 @@ public enum Service {
   /// The state and dead letters of share groups, on the inter-broker listener.
   SHARES(10, 8 << 20),
   /// Measurements of load for balancing, on the inter-broker listener.
-  BALANCE(11, 8 << 20);
+  BALANCE(11, 8 << 20),
+  /// The steps of a standby's point, on the inter-broker listener.
+  STANDBY(12, 32 << 20);
 
   /// The longest message that the accepting side reads. Records flow in the other direction.
   private static final int QUESTION_BYTES_MAX = 32 << 20;

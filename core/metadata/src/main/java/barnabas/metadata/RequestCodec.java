@@ -30,6 +30,7 @@ import barnabas.metadata.command.ResignFromIsr;
 import barnabas.metadata.command.ReturnLeaders;
 import barnabas.metadata.command.SetLastGroups;
 import barnabas.metadata.command.SetOwnership;
+import barnabas.metadata.command.SetStandbyState;
 import barnabas.metadata.command.SetTokenExpiry;
 import barnabas.metadata.command.SettlePartitions;
 import barnabas.metadata.command.SkipProducerIds;
@@ -94,7 +95,8 @@ final class RequestCodec {
           SetOwnership.class,
           TakeOverStores.class,
           ResignFromIsr.InFavourOf.class,
-          AlterRemoteLogs.TrimToReplicas.class);
+          AlterRemoteLogs.TrimToReplicas.class,
+          SetStandbyState.class);
 
   private RequestCodec() {}
 

@@ -34,6 +34,11 @@ public record ControlMarker(boolean committed, int coordinatorEpoch) {
         .build();
   }
 
+  /// Whether a batch of any kind is a commit marker.
+  public static boolean isCommit(RecordBatch batch) {
+    return batch.isControl() && in(batch).filter(ControlMarker::committed).isPresent();
+  }
+
   /// The marker in a control batch; empty if it has no record, or one of another kind.
   ///
   /// @throws MalformedBatchException if the record is cut short

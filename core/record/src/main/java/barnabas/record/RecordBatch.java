@@ -89,6 +89,11 @@ public final class RecordBatch extends BatchHeader {
     return buffer.slice(start, sizeInBytes());
   }
 
+  /// The bytes from this batch to the end of a later one in the same buffer, as a slice.
+  public ByteBuffer bytesThrough(RecordBatch last) {
+    return buffer.slice(start, last.start + last.sizeInBytes() - start);
+  }
+
   /// The bytes after the header as a slice: records, compressed if the attributes say so.
   public ByteBuffer recordBytes() {
     return buffer.slice(start + HEADER_BYTES, sizeInBytes() - HEADER_BYTES);

@@ -93,6 +93,18 @@ public final class Partition {
     return role() instanceof Role.Leading(Leader leader) ? leader.highWatermark() : -1;
   }
 
+  /// Whether this broker leads, and its high watermark includes all that was ever committed.
+  public boolean isEstablishedLeader() {
+    return role() instanceof Role.Leading(Leader leader) && leader.isEstablished();
+  }
+
+  /// The offset after the last tombstone or marker that compaction has removed, in either tier.
+  public long purgedOffset() {
+    return Math.max(
+        log() instanceof PartitionLog log ? log.purgedOffset() : 0,
+        leadership().remote().compaction().purgedOffset());
+  }
+
   /// The high watermark as far as this replica knows it, in any role; -1 without a log.
   public long knownHighWatermark() {
     PartitionLog log = log();

@@ -57,7 +57,7 @@ public final class LedLog {
   Partition partition() {
     var leader =
         new LeaderSettings(
-            1 << 20, 1 << 20, false, 1 << 20, 1 << 20, null, 1, false, true, null, false);
+            1 << 20, 1 << 20, false, 1 << 20, 1 << 20, null, 1, false, true, null, false, -1);
     return new Partition(
         new Replica(
             new PartitionId(log.id().topicId(), log.id().partition()),

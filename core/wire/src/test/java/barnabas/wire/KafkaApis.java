@@ -18,6 +18,9 @@ import org.junit.jupiter.params.provider.EnumSource;
       "EXPORT_CREDENTIALS",
       "IMPORT_CREDENTIALS",
       "ADOPT_TOPIC",
-      "TAKE_OVER_STORES"
+      "TAKE_OVER_STORES",
+      "DESCRIBE_STANDBY",
+      "ALTER_STANDBY",
+      "TAKE_STANDBY_POINT"
     })
 @interface KafkaApis {}

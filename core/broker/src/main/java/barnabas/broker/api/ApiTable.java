@@ -11,6 +11,8 @@ import barnabas.broker.api.config.ConfigApis;
 import barnabas.broker.api.group.GroupApis;
 import barnabas.broker.api.records.RecordApis;
 import barnabas.broker.api.share.ShareApis;
+import barnabas.broker.api.standby.StandbyApis;
+import barnabas.broker.api.standby.StandbyGate;
 import barnabas.broker.api.telemetry.TelemetryApis;
 import barnabas.broker.api.topic.TopicApis;
 import barnabas.broker.api.transaction.TransactionApis;
@@ -74,6 +76,7 @@ public final class ApiTable implements RequestDispatcher {
     TransactionApis.registerOnBroker(handlers, apis);
     ClusterApis.registerOnBroker(handlers, apis, brokerCatchUp);
     TelemetryApis.registerOnBroker(handlers, apis);
+    StandbyApis.registerOnBroker(handlers, apis);
   }
 
   /// The APIs of a controller listener, on the quorum's loop (KIP-919).
@@ -133,6 +136,9 @@ public final class ApiTable implements RequestDispatcher {
     }
     try {
       AdminAudit.watch(context, catalogue);
+      if (shard != null && StandbyGate.refuses(context, shard.settings().standby())) {
+        return;
+      }
       handler.handle(context);
       if (memory != null) {
         memory.count(context);

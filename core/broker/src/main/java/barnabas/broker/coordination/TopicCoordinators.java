@@ -77,6 +77,12 @@ public final class TopicCoordinators<T extends Coordinator> {
     return host != null && host.coordinator().isOpen() ? host.coordinator() : null;
   }
 
+  /// The leader epoch of a partition on this loop; -1 if it is not here.
+  public int leaderEpoch(int partition) {
+    CoordinatorHost<T> host = hosts.get(partition);
+    return host == null ? -1 : host.partition().leadership().leaderEpoch();
+  }
+
   /// Asks the coordinator of a key.
   ///
   /// @param refused builds the result if it can't be reached

@@ -2,6 +2,7 @@ package barnabas.broker.shard;
 
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.StandbyState;
 
 /// The broker configs that request handlers use, parsed once after each change.
 ///
@@ -20,7 +21,8 @@ public record BrokerSettings(
     int describedPartitionsMax,
     int partitionsOfTopic,
     boolean followersServe,
-    long directoryMoveBytesPerSecond) {
+    long directoryMoveBytesPerSecond,
+    StandbyState standby) {
 
   static BrokerSettings of(Configs configs, ClusterImage image) {
     return new BrokerSettings(
@@ -31,7 +33,8 @@ public record BrokerSettings(
         number(configs, image, "max.request.partition.size.limit"),
         number(configs, image, "num.partitions"),
         ReplicaSelector.isRackAware(configs),
-        configs.brokerNumber(image, "replica.alter.log.dirs.io.max.bytes.per.second"));
+        configs.brokerNumber(image, "replica.alter.log.dirs.io.max.bytes.per.second"),
+        StandbyState.of(image));
   }
 
   private static int number(Configs configs, ClusterImage image, String key) {

@@ -129,7 +129,8 @@ public final class PartitionConfigs {
         settings.compacted(),
         settings.deleted(),
         schemaCheck(settings, validator),
-        settings.importing());
+        settings.importing(),
+        settings.standbyEpoch());
   }
 
   private static SchemaValidator.@Nullable Check schemaCheck(
@@ -147,7 +148,7 @@ public final class PartitionConfigs {
 
   private static LogSettings log(
       TopicSettings settings, long flushMessages, long producerExpirationMs, boolean tiered) {
-    // An import follows the start of its source.
+    // A copy follows the start of its source.
     boolean deletes = settings.deleted() && !settings.importing();
     return new LogSettings(
         settings.segmentBytes(),

@@ -8,6 +8,7 @@ import barnabas.metadata.config.RegexLimits;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Holds;
+import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.Topic;
 import barnabas.wire.Uuid;
 import com.google.re2j.Pattern;
@@ -79,6 +80,12 @@ public final class ClusterTopics implements TopicCatalogue {
   @Override
   public boolean isHeldBy(String topic, String groupId) {
     return Holds.of(image, topic).contains(groupId);
+  }
+
+  @Override
+  public long offsetsKeptSinceMs(long nowMs) {
+    StandbyState standby = StandbyState.of(image);
+    return standby.isPrimary() ? standby.sinceMs() : nowMs;
   }
 
   @Override

@@ -24,6 +24,9 @@ public interface TopicCatalogue {
   /// Whether a topic's retention waits for a group.
   boolean isHeldBy(String topic, String groupId);
 
+  /// The time before which the retention of no offset begins.
+  long offsetsKeptSinceMs(long nowMs);
+
   /// The names that a regular expression matches as a whole.
   ///
   /// @param regex one in which [#faultOf] finds no fault

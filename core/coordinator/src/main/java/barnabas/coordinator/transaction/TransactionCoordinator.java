@@ -47,6 +47,7 @@ public final class TransactionCoordinator implements Coordinator {
   private final Engine<StoredTransactions, TransactionEvent> engine;
   private final TransactionContext context;
   private final MarkerWrites markers;
+  private final DecisionPause pause;
   private final IdExpiry expiry;
   private final TransactionDescriptions descriptions;
 
@@ -86,6 +87,7 @@ public final class TransactionCoordinator implements Coordinator {
     engine = new Engine<>(new StoredTransactions(shared.memory()), log, HELD_MAX);
     context = new TransactionContext(name, loop, engine);
     markers = new MarkerWrites(context, shared.destinations(), shared.link(), coordinatorEpoch);
+    pause = new DecisionPause(context, markers);
     expiry = new IdExpiry(context, shared.settings(), shared.clock());
     descriptions = new TransactionDescriptions(context, markers);
   }
@@ -163,6 +165,7 @@ public final class TransactionCoordinator implements Coordinator {
     timeouts.clear();
     markers.drop();
     engine.lost(refusal);
+    pause.release();
   }
 
   /// Reports that partitions have new leaders, or were deleted.
@@ -281,6 +284,11 @@ public final class TransactionCoordinator implements Coordinator {
                 decided -> markers.afterMarkers(id, () -> answer.accept(decided))));
   }
 
+  public DecisionPause pause() {
+    loop.requireCurrent();
+    return pause;
+  }
+
   /// Answers administrators.
   public TransactionDescriptions descriptions() {
     loop.requireCurrent();
@@ -395,6 +403,9 @@ public final class TransactionCoordinator implements Coordinator {
       MachineCommand<StoredTransactions, TransactionEvent, A> command,
       Function<ErrorCode, A> refused,
       Consumer<A> answer) {
+    if (pause.holds(() -> submit(id, command, refused, answer))) {
+      return;
+    }
     context.submit(
         command,
         refused,

@@ -22,6 +22,11 @@ public final class FakeTopics implements TopicCatalogue {
   }
 
   @Override
+  public long offsetsKeptSinceMs(long nowMs) {
+    return 0;
+  }
+
+  @Override
   public boolean isHeldBy(String topic, String groupId) {
     return false;
   }

@@ -21,6 +21,7 @@ import barnabas.metadata.image.Holds;
 import barnabas.metadata.image.ImageEvents;
 import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.Requester;
+import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.metadata.image.Topic;
 import barnabas.metadata.image.TopicRules;
@@ -220,6 +221,8 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
     return TierConfigs.isClusterState(key)
         || key.equals(Configs.BACKUP_LAST_MS)
         || key.equals(Holds.OF_TABLE)
+        || key.equals(StandbyState.KEY)
+        || key.equals(StandbyState.SOURCE_TOPIC_ID)
         || (resource.kind() == ConfigResource.Kind.TOPIC
             && (resource.name().equals(InternalTopic.SCHEMAS)
                 || InternalTopic.isOfService(resource.name())));
@@ -301,6 +304,9 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
       Operation operation,
       SortedMap<String, String> after) {
     String value = operation.value();
+    if (operation.key().equals(StandbyState.KEY)) {
+      return Verdict.of(INVALID_REQUEST, "Only the standby commands change %s.", StandbyState.KEY);
+    }
     if (operation.action() == ChangeKind.DELETE) {
       after.remove(operation.key());
       return Verdict.NONE;

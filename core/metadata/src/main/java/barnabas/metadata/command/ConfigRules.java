@@ -18,6 +18,7 @@ import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.Cordons;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.image.Holds;
+import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.metadata.image.TopicRules;
 import barnabas.wire.ErrorCode;
@@ -69,6 +70,10 @@ final class ConfigRules {
         return importing;
       }
     }
+    Verdict standby = standby(image, topic, set);
+    if (standby.refused()) {
+      return standby;
+    }
     Verdict tiering = new TierConfigs(configs, image, set).check(topic);
     if (tiering.refused()) {
       return tiering;
@@ -104,6 +109,17 @@ final class ConfigRules {
     return begins && (image.topic(topic) != null || InternalTopic.named(topic) != null)
         ? Verdict.of(INVALID_CONFIG, "%s can be set only when an ordinary topic is created.", key)
         : Features.check(image, Features.IMPORT_LEVEL, key);
+  }
+
+  /// A topic of a standby's own would take a name that its source may need.
+  private static Verdict standby(ClusterImage image, String topic, Map<String, String> set) {
+    if (set.containsKey(StandbyState.SOURCE_TOPIC_ID)) {
+      return Features.check(image, Features.STANDBY_LEVEL, StandbyState.SOURCE_TOPIC_ID);
+    }
+    boolean isOwn = InternalTopic.named(topic) == null && !topic.equals(StandbyState.STAGING_TOPIC);
+    return isOwn && image.topic(topic) == null && !StandbyState.of(image).isPrimary()
+        ? Verdict.of(ErrorCode.POLICY_VIOLATION, "%s", StandbyState.refusal("new topics"))
+        : Verdict.NONE;
   }
 
   /// Release 0.2 does not know the schema registry's keys, and would not validate records.

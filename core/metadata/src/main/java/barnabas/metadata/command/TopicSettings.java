@@ -1,10 +1,12 @@
 package barnabas.metadata.command;
 
 import barnabas.metadata.config.ConfigRange;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.Holds;
 import barnabas.metadata.image.MinIsr;
+import barnabas.metadata.image.StandbyState;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// @param minInsyncReplicas the setting for [MinIsr#inForce]
 /// @param keySubjectStrategy null unless the schemas of keys are validated
 /// @param valueSubjectStrategy null unless the schemas of values are validated
+/// @param importing whether only copied batches are appended: during an import or a restore, and on
+///   a standby
+/// @param standbyEpoch -1 unless the cluster's role makes the topic refuse producers
 public record TopicSettings(
     boolean compacted,
     boolean deleted,
@@ -45,7 +50,8 @@ public record TopicSettings(
     @Nullable String valueSubjectStrategy,
     boolean validatesPayloads,
     boolean rejectsInvalidRecords,
-    boolean importing) {
+    boolean importing,
+    int standbyEpoch) {
 
   /// The config of a topic that is being imported or restored.
   public static final String IMPORT_SOURCE = "import.source";
@@ -63,10 +69,12 @@ public record TopicSettings(
   /// The settings of the topic of that name; those of a topic without configs if there is none.
   public static TopicSettings of(Configs configs, ClusterImage image, String topic) {
     Map<String, String> own = InternalTopicRules.configs(image, topic);
-    return of(new Source(configs, configs.dynamic(image), own), MinIsr.of(image, topic));
+    StandbyState standby =
+        InternalTopic.named(topic) == null ? StandbyState.of(image) : StandbyState.NONE;
+    return of(new Source(configs, configs.dynamic(image), own), MinIsr.of(image, topic), standby);
   }
 
-  private static TopicSettings of(Source from, int minInsyncReplicas) {
+  private static TopicSettings of(Source from, int minInsyncReplicas, StandbyState standby) {
     var policies = ConfigRange.elements(from.text("cleanup.policy"));
     return new TopicSettings(
         policies.contains("compact"),
@@ -97,7 +105,8 @@ public record TopicSettings(
         from.textIf("confluent.value.schema.validation", "confluent.value.subject.name.strategy"),
         from.text("schema.validation.level").equals("payload"),
         from.text("schema.validation.action").equals("reject"),
-        !from.text(IMPORT_SOURCE).isBlank());
+        !from.text(IMPORT_SOURCE).isBlank() || standby.role().isCopy(),
+        standby.isPrimary() ? -1 : standby.epoch());
   }
 
   /// One topic's configs, resolved.

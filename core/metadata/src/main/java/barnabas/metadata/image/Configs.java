@@ -279,7 +279,9 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     }
     entries.removeIf(
         each ->
-            isOfBackups(each.key().name()) || each.key().name().startsWith(TierConfigs.STORE_ID));
+            isOfBackups(each.key().name())
+                || each.key().name().equals(StandbyState.KEY)
+                || each.key().name().startsWith(TierConfigs.STORE_ID));
     return entries;
   }
 

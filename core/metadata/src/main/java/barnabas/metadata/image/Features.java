@@ -136,6 +136,9 @@ public final class Features {
   /// From this level on, the metadata has the time of the last backup.
   public static final short BACKUP_AGE_LEVEL = 7;
 
+  /// From this level on, a cluster may have a [StandbyState].
+  public static final short STANDBY_LEVEL = 7;
+
   /// The features that need [#GROUP_TYPES_LEVEL], and are enabled with it.
   private static final List<Feature> GROUP_TYPES =
       List.of(

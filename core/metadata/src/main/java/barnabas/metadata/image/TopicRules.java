@@ -117,6 +117,7 @@ public record TopicRules(Configs configs, ClusterImage image) {
         && !InternalTopic.isWrittenByBrokers(topic)
         && !InternalTopic.isOfService(topic)
         && own.getOrDefault("import.source", "").isBlank()
+        && StandbyState.of(image).isPrimary()
         && (setting(EXEMPT).isEmpty() || !Pattern.matches(setting(EXEMPT), topic));
   }
 

@@ -2,16 +2,21 @@ package barnabas.replica.leader;
 
 import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
+import barnabas.log.producer.ProducerEntry;
+import barnabas.metadata.image.StandbyState;
 import barnabas.record.BatchFilter;
+import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.model.AppendRequest;
 import barnabas.replica.model.ImportAnswer;
 import barnabas.replica.model.ImportRequest;
+import barnabas.replica.model.LeaderSettings;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +31,10 @@ record Importer(
           ErrorCode.INVALID_REQUEST,
           "the topic is being imported or restored, and accepts no other records until that is finished");
 
+  /// The error for producers on a standby.
+  static final Refusal STANDBY =
+      new Refusal(ErrorCode.POLICY_VIOLATION, StandbyState.refusal("producers"));
+
   /// A gap takes a segment for each 2^31 offsets.
   private static final long GAP_MAX = 1L << 41;
 
@@ -36,6 +45,9 @@ record Importer(
     Refusal refusal = refusal(request);
     if (refusal == null) {
       refusal = appendAll(request.batches().bytes());
+    }
+    if (refusal == null) {
+      refusal = abortDeleted(request.logStartOffset());
     }
     if (refusal == null) {
       refusal = fill(request.logStartOffset(), RecordBatch.NONE);
@@ -57,7 +69,11 @@ record Importer(
   }
 
   private @Nullable Refusal refusal(ImportRequest request) {
-    if (!replica.settings().leader().importing()) {
+    LeaderSettings settings = replica.settings().leader();
+    if (isFenced(request)) {
+      return new Refusal(
+          ErrorCode.PRODUCER_FENCED, "another standby command has taken over this cluster");
+    } else if (!settings.importing() && !(settings.standbyEpoch() >= 0 && request.isEmpty())) {
       return new Refusal(ErrorCode.INVALID_REQUEST, "the topic is not being imported");
     } else if (commits.isStopped() || commits.isDraining() || log.isSwitching()) {
       return PAUSED;
@@ -69,6 +85,30 @@ record Importer(
           "the log ends at offset %d, before %d".formatted(log.endOffset(), request.offset()));
     }
     return commits.refusal(AppendRequest.ACKS_ALL);
+  }
+
+  /// The connection's loop has checked that too, but the request may have waited since then.
+  private boolean isFenced(ImportRequest request) {
+    return request.standbyEpoch() != replica.settings().leader().standbyEpoch();
+  }
+
+  /// The source has deleted the next records, and perhaps the markers of open transactions with
+  /// them. Without a marker, `read_committed` consumers would wait at the log's start for ever. The
+  /// abort affects only records that are deleted at once.
+  private @Nullable Refusal abortDeleted(long logStartOffset) {
+    for (ProducerEntry open : List.copyOf(log.producers().open())) {
+      if (log.endOffset() >= logStartOffset) {
+        break;
+      }
+      RecordBatch marker =
+          new ControlMarker(false, RecordBatch.NONE)
+              .batch(open.producerId, (short) RecordBatch.NONE, RecordBatch.NONE);
+      marker.assign(log.endOffset(), leaderEpoch());
+      if (appendRun(marker.bytes()) instanceof Refusal refusal) {
+        return refusal;
+      }
+    }
+    return null;
   }
 
   /// Appends each run of batches without a gap at once.

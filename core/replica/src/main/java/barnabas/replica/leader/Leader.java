@@ -180,9 +180,9 @@ public final class Leader {
   }
 
   public void append(AppendRequest request) {
-    if (isImporting()) {
+    if (isImporting() || settings.standbyEpoch() >= 0) {
       replica.counts().refused();
-      request.answer(AppendAnswer.refused(Importer.IMPORTING.code(), Importer.IMPORTING.reason()));
+      request.answer(AppendAnswer.refused(whyClosed().code(), whyClosed().reason()));
       return;
     }
     try {
@@ -199,7 +199,7 @@ public final class Leader {
   /// loaded.
   public AppendResult appendOwn(RecordBatch batch) {
     if (isImporting()) {
-      return new AppendResult.Refused(Importer.IMPORTING);
+      return new AppendResult.Refused(whyClosed());
     }
     try {
       replica.requestHealthCheck();
@@ -215,8 +215,17 @@ public final class Leader {
     return settings.importing();
   }
 
+  private Refusal whyClosed() {
+    return settings.standbyEpoch() >= 0 ? Importer.STANDBY : Importer.IMPORTING;
+  }
+
   /// See `Partition.importBatches`.
   public void importBatches(ImportRequest request, Consumer<ImportAnswer> answer) {
+    if (!isIdle()) {
+      // A batch that was admitted before the cluster was closed may yet be appended.
+      answer.accept(ImportAnswer.refused(ErrorCode.LEADER_NOT_AVAILABLE));
+      return;
+    }
     try {
       replica.requestHealthCheck();
       new Importer(replica, log, commits, deletion()).append(request, answer);

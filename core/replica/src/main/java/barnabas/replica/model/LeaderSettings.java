@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param deletable whether `cleanup.policy` has `delete`, so that DeleteRecords is allowed
 /// @param schemas null unless the topic validates schemas
 /// @param importing whether the topic accepts only the batches of an import
+/// @param standbyEpoch unless it is -1, producers are refused, and so are imports of other epochs
 public record LeaderSettings(
     int messageBytesMax,
     int recordBytesMax,
@@ -28,7 +29,8 @@ public record LeaderSettings(
     boolean keysNeeded,
     boolean deletable,
     SchemaValidator.@Nullable Check schemas,
-    boolean importing) {
+    boolean importing,
+    int standbyEpoch) {
 
   /// The validation rules for a batch that arrives now.
   ///

@@ -125,7 +125,7 @@ class AppenderTest {
         progress,
         new Verifications(led.replica(), led.log),
         new LeaderSettings(
-            1 << 20, 1 << 20, false, 1 << 20, 1 << 20, wanted, 1, false, true, null, false),
+            1 << 20, 1 << 20, false, 1 << 20, 1 << 20, wanted, 1, false, true, null, false, -1),
         new RefusedProducers(),
         led.replica());
   }

@@ -20,6 +20,7 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import barnabas.wire.ListGroupsResponse.ListedGroup;
 import barnabas.world.Disconnect;
+import barnabas.world.Loop;
 import barnabas.world.Network;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,11 @@ public final class BlockingAdmin implements AutoCloseable {
 
   public boolean isDryRun() {
     return dryRun;
+  }
+
+  /// The loop of its client, whose clocks any thread may read.
+  public Loop loop() {
+    return loop.loop();
   }
 
   public boolean isPatient() {

@@ -13,31 +13,49 @@ import java.util.function.Consumer;
 /// The event loop of a command's clients, with a way for the main thread to wait for their results.
 public final class ToolLoop implements AutoCloseable {
 
-  private final ClientThread thread;
-  private final boolean ownsThread;
+  private final Loop loop;
+  private final Randomness randomness;
+  private final Tasks tasks;
   private final Connector connector;
+  private final Runnable onClose;
 
+  /// Runs tasks on the loop, as [ClientThread#ask] does.
+  public interface Tasks {
+    <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> task);
+  }
+
+  /// On a thread of its own.
+  ///
   /// @throws IllegalArgumentException that names the setting and what is wrong
   public ToolLoop(Map<String, String> settings) {
-    thread = new ClientThread();
-    ownsThread = true;
+    var thread = new ClientThread();
+    Connector made;
     try {
-      connector = thread.connector(settings);
+      made = thread.connector(settings);
     } catch (IllegalArgumentException wrong) {
       thread.close();
       throw wrong;
     }
+    this(thread.loop(), thread.randomness(), thread::ask, made, thread::close);
   }
 
   /// On a thread that outlives it.
   public ToolLoop(ClientThread thread, Connector connector) {
-    this.thread = thread;
-    this.ownsThread = false;
+    this(thread.loop(), thread.randomness(), thread::ask, connector, () -> {});
+  }
+
+  /// On any loop, such as a simulated one.
+  public ToolLoop(
+      Loop loop, Randomness randomness, Tasks tasks, Connector connector, Runnable onClose) {
+    this.loop = loop;
+    this.randomness = randomness;
+    this.tasks = tasks;
     this.connector = connector;
+    this.onClose = onClose;
   }
 
   public Loop loop() {
-    return thread.loop();
+    return loop;
   }
 
   public Connector connector() {
@@ -45,7 +63,7 @@ public final class ToolLoop implements AutoCloseable {
   }
 
   public Randomness randomness() {
-    return thread.randomness();
+    return randomness;
   }
 
   /// Runs `task` on the loop and waits until it has completed the promise that it is given.
@@ -53,7 +71,7 @@ public final class ToolLoop implements AutoCloseable {
   /// @throws ToolFailure if the promise failed with one
   public <T> T await(Consumer<CompletableFuture<T>> task) {
     try {
-      return thread.ask(task).get();
+      return tasks.ask(task).get();
     } catch (ExecutionException e) {
       if (e.getCause() instanceof ToolFailure failure) {
         throw failure;
@@ -67,8 +85,6 @@ public final class ToolLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    if (ownsThread) {
-      thread.close();
-    }
+    onClose.run();
   }
 }

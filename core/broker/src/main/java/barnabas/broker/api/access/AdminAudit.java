@@ -31,6 +31,7 @@ public final class AdminAudit {
           ApiKey.IMPORT_CREDENTIALS,
           ApiKey.ADOPT_TOPIC,
           ApiKey.TAKE_OVER_STORES,
+          ApiKey.ALTER_STANDBY,
           ApiKey.DELETE_GROUPS,
           ApiKey.OFFSET_DELETE,
           ApiKey.ALTER_SHARE_GROUP_OFFSETS,

@@ -8,6 +8,7 @@ import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.command.SkipProducerIds;
 import barnabas.metadata.command.TopicSettings;
+import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.Topic;
 import barnabas.record.ImportedBatches;
 import barnabas.record.MalformedBatchException;
@@ -78,7 +79,8 @@ record ImportRecordsHandler(ApiContext apis) implements Handler {
     Topic topic = apis.shard().image().topic(asked.topic());
     if (topic == null || !topic.id().equals(asked.topicId())) {
       return new Invalid(ImportAnswer.refused(ErrorCode.UNKNOWN_TOPIC_ID));
-    } else if (!TopicSettings.of(apis.configs(), apis.shard().image(), topic.name()).importing()) {
+    } else if (apis.settings().standby().isPrimary()
+        && !TopicSettings.of(apis.configs(), apis.shard().image(), topic.name()).importing()) {
       return invalid(ErrorCode.INVALID_REQUEST, "the topic is not being imported");
     }
     try {
@@ -88,7 +90,11 @@ record ImportRecordsHandler(ApiContext apis) implements Handler {
       return new Valid(
           topic,
           asked.partition(),
-          new ImportRequest(asked.offset(), asked.logStartOffset(), batches));
+          new ImportRequest(
+              asked.offset(),
+              asked.logStartOffset(),
+              batches,
+              StandbyState.epochOf(context.clientId())));
     } catch (MalformedBatchException e) {
       return invalid(ErrorCode.INVALID_RECORD, String.valueOf(e.getMessage()));
     }

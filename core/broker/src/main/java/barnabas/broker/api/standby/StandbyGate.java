@@ -1,0 +1,47 @@
+package barnabas.broker.api.standby;
+
+import barnabas.broker.api.access.AdminAudit;
+import barnabas.broker.session.RequestContext;
+import barnabas.metadata.image.StandbyState;
+import barnabas.wire.ApiKey;
+import barnabas.wire.ErrorCode;
+
+/// Checks each request that changes something against the cluster's [StandbyState].
+///
+/// A standby command names its epoch in its client id. So one rule fences all its changes, whether
+/// of records, offsets, topics or users, once another command has taken over. The rule guards
+/// against accidents; ACLs decide who may make a change at all.
+public final class StandbyGate {
+
+  private StandbyGate() {}
+
+  /// @return whether the request was refused
+  public static boolean refuses(RequestContext context, StandbyState state) {
+    ApiKey key = context.key();
+    if (key != ApiKey.IMPORT_RECORDS && key != ApiKey.OFFSET_COMMIT && !AdminAudit.covers(key)) {
+      return false;
+    }
+    int epoch = StandbyState.epochOf(context.clientId());
+    if (epoch > state.epoch()) {
+      context.fail(ErrorCode.REQUEST_TIMED_OUT, "The broker's metadata is not up to date yet.");
+    } else if (epoch >= 0 && epoch < state.epoch()) {
+      context.fail(
+          ErrorCode.PRODUCER_FENCED, "Another standby command has taken over this cluster.");
+    } else if (epoch < 0 && !state.isPrimary() && changesLogs(key)) {
+      context.fail(
+          ErrorCode.POLICY_VIOLATION, StandbyState.refusal("changes of its topics and records"));
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  /// The partitions refuse producers, and the controller refuses new topics.
+  private static boolean changesLogs(ApiKey key) {
+    return key == ApiKey.DELETE_TOPICS
+        || key == ApiKey.DELETE_RECORDS
+        || key == ApiKey.CREATE_PARTITIONS
+        || key == ApiKey.IMPORT_RECORDS
+        || key == ApiKey.ADOPT_TOPIC;
+  }
+}

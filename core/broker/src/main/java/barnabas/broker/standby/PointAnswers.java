@@ -1,0 +1,134 @@
+package barnabas.broker.standby;
+
+import barnabas.broker.peer.DecisionsPaused.PausedCoordinator;
+import barnabas.broker.peer.LogEndsFound.LogEnd;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.config.InternalTopic;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.RecoveredImage;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.image.StandbyState.Order;
+import barnabas.metadata.image.Topic;
+import barnabas.wire.TakeStandbyPointResponse;
+import barnabas.wire.TakeStandbyPointResponse.PointCommit;
+import barnabas.wire.TakeStandbyPointResponse.PointPartition;
+import barnabas.wire.TakeStandbyPointResponse.PointTopic;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/// The brokers' answers in the steps of a [PointTaker]. Immutable.
+///
+/// @param obstacle empty if all brokers have answered
+public record PointAnswers(
+    String obstacle,
+    List<LogEnd> starts,
+    Map<Order, List<LogEnd>> ends,
+    List<PausedCoordinator> paused,
+    List<PausedCoordinator> resumed) {
+
+  /// Builds the point. An answer counts only if its sender is still the leader in the same epoch: a
+  /// deposed leader does not know what its successor has committed.
+  ///
+  /// @param image read from the quorum after the last answer
+  public TakeStandbyPointResponse point(ClusterImage image, long imageIndex) {
+    Map<PartitionId, LogEnd> first = ofLeaders(starts, image);
+    Map<Order, Map<PartitionId, LogEnd>> last = new EnumMap<>(Order.class);
+    ends.forEach((order, all) -> last.put(order, ofLeaders(all, image)));
+    int defaultsHash = image.configs(ConfigResource.ALL_BROKERS).hashCode();
+    List<PointTopic> topics = new ArrayList<>();
+    for (Topic topic : image.topics().values()) {
+      topics.add(
+          new PointTopic(
+              topic.name(),
+              topic.id(),
+              31 * defaultsHash + image.configs(ConfigResource.topic(topic.name())).hashCode(),
+              partitions(topic, first, last.getOrDefault(Order.of(topic.name()), Map.of()))));
+    }
+    return TakeStandbyPointResponse.DEFAULT
+        .withObstacle(obstacle.isEmpty() ? unpausedCoordinator(image) : obstacle)
+        .withState(StandbyState.of(image).text())
+        .withMetadataIndex(imageIndex)
+        .withIncarnations(
+            image.brokers().values().stream()
+                .mapToLong(each -> each.incarnationId().hashCode())
+                .sum())
+        .withNextProducerId(image.nextProducerId())
+        .withTopics(topics)
+        .withCommits(commits());
+  }
+
+  private static List<PointPartition> partitions(
+      Topic topic, Map<PartitionId, LogEnd> first, Map<PartitionId, LogEnd> last) {
+    List<PointPartition> partitions = new ArrayList<>();
+    for (PartitionState state : topic.partitions()) {
+      var id = new PartitionId(topic.id(), partitions.size());
+      partitions.add(
+          first.get(id) instanceof LogEnd before && last.get(id) instanceof LogEnd after
+              ? new PointPartition(
+                  before.startOffset(),
+                  after.endOffset(),
+                  before.purgedOffset(),
+                  state.leaderEpoch(),
+                  replacedBeforeEpoch(state))
+              : PointPartition.DEFAULT);
+    }
+    return partitions;
+  }
+
+  private static int replacedBeforeEpoch(PartitionState state) {
+    return RecoveredImage.isRecoveryBetween(0, state.leaderEpoch())
+        ? state.leaderEpoch()
+        : Math.max(0, state.uncleanEpoch());
+  }
+
+  private static Map<PartitionId, LogEnd> ofLeaders(List<LogEnd> all, ClusterImage image) {
+    Map<PartitionId, LogEnd> current = new HashMap<>();
+    for (LogEnd each : all) {
+      var id = new PartitionId(each.topicId(), each.partition());
+      if (!isDeposed(image, id, each.leaderEpoch())) {
+        current.put(id, each);
+      }
+    }
+    return current;
+  }
+
+  private static boolean isDeposed(ClusterImage image, PartitionId id, int leaderEpoch) {
+    return !(image.partition(id) instanceof PartitionState state)
+        || state.leaderEpoch() != leaderEpoch;
+  }
+
+  /// Empty if all coordinators have paused throughout.
+  private String unpausedCoordinator(ClusterImage image) {
+    if (!(image.topic(InternalTopic.TRANSACTION_STATE.topicName()) instanceof Topic topic)) {
+      return "";
+    }
+    return IntStream.range(0, topic.partitions().size())
+        .mapToObj(index -> new PartitionId(topic.id(), index))
+        .filter(id -> lacks(paused, image, id) || lacks(resumed, image, id))
+        .map(id -> "the coordinator of %s-%d is not available".formatted(topic.name(), id.index()))
+        .findFirst()
+        .orElse("");
+  }
+
+  private static boolean lacks(List<PausedCoordinator> all, ClusterImage image, PartitionId id) {
+    return all.stream()
+        .noneMatch(
+            each -> each.partition() == id.index() && !isDeposed(image, id, each.leaderEpoch()));
+  }
+
+  private List<PointCommit> commits() {
+    return resumed.stream()
+        .flatMap(each -> each.commits().stream())
+        .map(
+            each ->
+                new PointCommit(
+                    each.topic(), each.partition(), each.producerId(), each.decidedMs()))
+        .toList();
+  }
+}

@@ -1,0 +1,74 @@
+package barnabas.metadata.command;
+
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.config.InternalTopic;
+import barnabas.metadata.config.Verdict;
+import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Features;
+import barnabas.metadata.image.ImageEvents;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.image.StandbyState.Role;
+import barnabas.wire.ErrorCode;
+import java.util.List;
+
+/// Replaces the cluster's [StandbyState], unless another command has done so since the sender read
+/// it.
+///
+/// @param state a valid [StandbyState#text]
+public record SetStandbyState(String state, long nowMs, boolean validateOnly)
+    implements Command.WithVerdict {
+
+  @Override
+  public Decision<Verdict> decide(Situation situation) {
+    StandbyState before = StandbyState.of(situation.image());
+    StandbyState asked = StandbyState.parse(state);
+    Verdict refusal = check(situation.image(), before, asked);
+    StandbyState after =
+        asked.since(asked.isPrimary() == before.isPrimary() ? before.sinceMs() : nowMs);
+    if (refusal.refused() || validateOnly || after.equals(before)) {
+      return Decision.nothing(refusal);
+    }
+    String change = "the cluster's role changes from %s to %s, in epoch %d";
+    return new Decision<>(
+        List.of(ImageEvents.config(ConfigResource.ALL_BROKERS, StandbyState.KEY, after.text())),
+        Verdict.NONE,
+        after.role() == before.role()
+            ? List.of()
+            : List.of(
+                Note.info(
+                    change.formatted(before.role().label(), after.role().label(), after.epoch()))));
+  }
+
+  @Override
+  public boolean repeatable() {
+    return true;
+  }
+
+  private static Verdict check(ClusterImage image, StandbyState before, StandbyState after) {
+    boolean isOfHolder =
+        after.epoch() == before.epoch()
+            && after.holder().equals(before.holder())
+            && after.role() == before.role();
+    if (!isOfHolder && after.epoch() != before.epoch() + 1) {
+      return Verdict.of(
+          ErrorCode.PRODUCER_FENCED, "Another standby command has taken over this cluster.");
+    } else if (!before.role().mayBecome(after.role())
+        || (!before.id().isEmpty() && !before.id().equals(after.id()))) {
+      return Verdict.of(
+          ErrorCode.INVALID_REQUEST,
+          "A cluster can't go from the role %s to %s, or change its id.",
+          before.role().label(),
+          after.role().label());
+    } else if (before.isPrimary() && after.role() == Role.STANDBY && hasOwnTopics(image)) {
+      // Their open transactions would never get their markers.
+      return Verdict.of(
+          ErrorCode.INVALID_REQUEST, "Only a cluster without topics can become a standby at once.");
+    }
+    return Features.check(image, Features.STANDBY_LEVEL, "A standby cluster");
+  }
+
+  private static boolean hasOwnTopics(ClusterImage image) {
+    return image.topics().values().stream()
+        .anyMatch(topic -> InternalTopic.named(topic.name()) == null);
+  }
+}

@@ -1,0 +1,180 @@
+package barnabas.metadata.image;
+
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.config.InternalTopic;
+import java.util.List;
+import java.util.Locale;
+
+/// A cluster's role beside another cluster (ADR 46). It is stored as a hidden config of all
+/// brokers, with one line for each component.
+///
+/// @param epoch rises whenever another command begins to act for the cluster, which fences the
+///   earlier one
+/// @param holder a random value of that command, by which it recognizes its own change
+/// @param id a random value that identifies this cluster to its standbys. Different clusters often
+///   have one `cluster.id`
+/// @param sinceMs when the cluster last became a primary, or ceased to be one; 0 if it never did
+/// @param source the cluster that it follows, or has last followed
+/// @param trouble why the copier stores no points; empty if it knows no reason
+public record StandbyState(
+    Role role, int epoch, String holder, String id, long sinceMs, Source source, String trouble) {
+
+  /// The config of all brokers that has the state.
+  public static final String KEY = "standby.state";
+
+  /// The config of a topic that names the topic which it follows.
+  public static final String SOURCE_TOPIC_ID = "standby.source.topic.id";
+
+  /// The topic with the points, and with what waits for a point.
+  public static final String STAGING_TOPIC = "_barnabas_standby";
+
+  /// The state of a cluster that has never had a standby or been one.
+  public static final StandbyState NONE =
+      new StandbyState(Role.PRIMARY, 0, "", "", 0, new Source("", "", ""), "");
+
+  private static final String CLIENT_ID_PREFIX = "barnabas-standby-";
+  private static final int LINES = 9;
+  private static final int TROUBLE_CHARS_MAX = 1_000;
+
+  /// The roles. All but [#PRIMARY] refuse producers, and keep tables, SQL and connectors off.
+  public enum Role {
+    PRIMARY,
+    /// A former primary whose transactions may still end.
+    CLOSING,
+    /// Its logs stand still, until it has been compared with its future source.
+    CLOSED,
+    STANDBY,
+    /// A standby for which `standby switch` copies.
+    SWITCHING,
+    /// A standby that is being promoted, which can't be undone.
+    PROMOTING;
+
+    /// Whether another role may follow this one. Each may follow itself.
+    public boolean mayBecome(Role next) {
+      return next == this
+          || switch (this) {
+            case PRIMARY -> next == CLOSING || next == STANDBY;
+            case CLOSING -> next == CLOSED || next == PRIMARY;
+            case CLOSED -> next == STANDBY || next == PRIMARY;
+            case STANDBY -> next == SWITCHING || next == PROMOTING || next == CLOSED;
+            case SWITCHING -> next == STANDBY || next == PROMOTING;
+            case PROMOTING -> next == PRIMARY;
+          };
+    }
+
+    /// Whether only copied batches are appended, and no markers of this cluster's transactions.
+    public boolean isCopy() {
+      return this != PRIMARY && this != CLOSING;
+    }
+
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// The kinds of topics, in the order in which a point reads their ends. A topic's records may
+  /// refer to those of later kinds, so a standby gets the later kinds first.
+  public enum Order {
+    /// The offsets of groups, and the state of connectors, queries and tables.
+    POSITIONS,
+    RECORDS,
+    SCHEMAS;
+
+    public static Order of(String topic) {
+      if (topic.equals(InternalTopic.SCHEMAS)) {
+        return SCHEMAS;
+      }
+      return InternalTopic.named(topic) != null || InternalTopic.isOfService(topic)
+          ? POSITIONS
+          : RECORDS;
+    }
+  }
+
+  /// The cluster that is followed.
+  ///
+  /// @param id its [StandbyState#id]
+  /// @param address its brokers, as the operator has named them
+  /// @param selection the options that select the topics; empty for all
+  public record Source(String id, String address, String selection) {}
+
+  public StandbyState {
+    trouble = trouble.substring(0, Math.min(trouble.length(), TROUBLE_CHARS_MAX));
+  }
+
+  public static StandbyState of(ClusterImage image) {
+    return parse(image.configs(ConfigResource.ALL_BROKERS).getOrDefault(KEY, ""));
+  }
+
+  /// The reverse of [#text]. Further lines of a later release are ignored.
+  ///
+  /// @throws IllegalArgumentException if the text is no state
+  public static StandbyState parse(String text) {
+    if (text.isEmpty()) {
+      return NONE;
+    }
+    String[] lines = text.split("\n", -1);
+    if (lines.length < LINES) {
+      throw new IllegalArgumentException("a standby's state has " + LINES + " lines");
+    }
+    return new StandbyState(
+        Role.valueOf(lines[0].toUpperCase(Locale.ROOT)),
+        Integer.parseInt(lines[1]),
+        lines[2],
+        lines[3],
+        Long.parseLong(lines[4]),
+        new Source(lines[5], lines[6], lines[7]),
+        lines[8]);
+  }
+
+  public String text() {
+    List<Object> lines =
+        List.of(
+            role.label(),
+            epoch,
+            holder,
+            id,
+            sinceMs,
+            source.id,
+            source.address,
+            source.selection,
+            trouble);
+    return String.join(
+        "\n", lines.stream().map(each -> each.toString().replace('\n', ' ')).toList());
+  }
+
+  public boolean isPrimary() {
+    return role == Role.PRIMARY;
+  }
+
+  /// The state in which another command acts for the cluster.
+  public StandbyState next(Role nextRole, String nextHolder, Source nextSource) {
+    return new StandbyState(
+        nextRole, epoch + 1, nextHolder, id.isEmpty() ? nextHolder : id, sinceMs, nextSource, "");
+  }
+
+  public StandbyState withTrouble(String reason) {
+    return new StandbyState(role, epoch, holder, id, sinceMs, source, reason);
+  }
+
+  public StandbyState since(long timeMs) {
+    return new StandbyState(role, epoch, holder, id, timeMs, source, trouble);
+  }
+
+  /// The client id of the command that acts in this epoch.
+  public String clientId() {
+    return CLIENT_ID_PREFIX + epoch;
+  }
+
+  /// The epoch that a client id names; -1 for that of any other client.
+  public static int epochOf(String clientId) {
+    return clientId.startsWith(CLIENT_ID_PREFIX) && clientId.matches(CLIENT_ID_PREFIX + "\\d{1,9}")
+        ? Integer.parseInt(clientId.substring(CLIENT_ID_PREFIX.length()))
+        : -1;
+  }
+
+  /// The error message for a change that only a primary accepts.
+  public static String refusal(String change) {
+    return "This cluster is a standby, and refuses %s. Use the primary cluster; 'barnabas standby status' names it."
+        .formatted(change);
+  }
+}
