@@ -51,6 +51,7 @@ import barnabas.tools.security.AclsCommand;
 import barnabas.tools.security.SecureCommand;
 import barnabas.tools.security.UsersCommand;
 import barnabas.tools.sql.SqlCommand;
+import barnabas.tools.standby.StandbyCommand;
 import barnabas.tools.storage.DumpCommand;
 import barnabas.tools.storage.LogCommand;
 import barnabas.tools.storage.RecoverCommand;
@@ -93,6 +94,7 @@ final class CommandTree {
           "import",
           "backup",
           "restore",
+          "standby",
           "doctor",
           "bench",
           "profiles",
@@ -185,6 +187,7 @@ final class CommandTree {
           List.of(new barnabas.tools.transfer.ImportCommand(terminal), new FinishCommand(terminal));
       case "backup" -> List.of(new BackupCommand(terminal));
       case "restore" -> List.of(new RestoreCommand(terminal));
+      case "standby" -> StandbyCommand.parts(terminal);
       case "doctor" -> List.of(new DoctorCommand(terminal));
       case "bench" -> List.of(new BenchCommand(terminal));
       case "profiles" -> List.of(new ProfilesCommand(terminal));

@@ -2,16 +2,16 @@ package barnabas.tools.backup;
 
 import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
-import barnabas.coordinator.GroupRecordCodec;
 import barnabas.coordinator.schema.ShareProgress;
 import barnabas.coordinator.state.GroupEvent;
 import barnabas.coordinator.state.ShareEvent;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionId;
-import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.tools.transfer.GroupOffsets;
+import barnabas.tools.transfer.OffsetEvents;
+import barnabas.tools.transfer.QueueState;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,9 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// an offset that was committed in a transaction is restored exactly if its records are. Owned by
 /// one thread.
 final class OffsetReplay {
-  private static final int DECOMPRESSED_BYTES_MAX = 1 << 28;
 
-  private final GroupRecordCodec codec = new GroupRecordCodec();
   private final RestorePoint point;
   private final Map<Uuid, String> topicNames = new HashMap<>();
   private final Map<Key, Commit> commits = new HashMap<>();
@@ -49,7 +47,8 @@ final class OffsetReplay {
   /// From batches without transactions, which all count.
   OffsetReplay(List<Manifest.StoredTopic> topics, List<RecordBatch> batches) {
     this(topics, new RestorePoint(Long.MAX_VALUE, false));
-    batches.forEach(batch -> apply(read(batch, true), true));
+    var events = new OffsetEvents();
+    batches.forEach(batch -> apply(read(events.add(batch), true), true));
   }
 
   private OffsetReplay(List<Manifest.StoredTopic> topics, RestorePoint point) {
@@ -99,21 +98,11 @@ final class OffsetReplay {
   }
 
   private void replay(Manifest.StoredPartition partition, Repository repository) {
-    Map<Long, List<Commit>> open = new HashMap<>();
+    var events = new OffsetEvents();
     for (Manifest.Piece piece : partition.pieces()) {
       for (RecordBatch batch : RecordBatches.in(repository.batches(piece))) {
-        if (batch.isControl()) {
-          List<Commit> ended = open.remove(batch.producerId());
-          if (ended != null && RestorePoint.isCommit(batch)) {
-            apply(ended, point.includes(batch, partition));
-          }
-        } else if (batch.isTransactional()) {
-          open.computeIfAbsent(batch.producerId(), _ -> new ArrayList<>())
-              .addAll(read(batch, false));
-        } else {
-          boolean isIncluded = point.includes(batch, partition);
-          apply(read(batch, isIncluded), isIncluded);
-        }
+        boolean isIncluded = point.includes(batch, partition);
+        apply(read(events.add(batch), isIncluded), isIncluded);
       }
     }
   }
@@ -128,11 +117,11 @@ final class OffsetReplay {
     }
   }
 
-  /// @param updatesQueues whether the batch's changes of queues count
-  private List<Commit> read(RecordBatch batch, boolean updatesQueues) {
+  /// @param updatesQueues whether the changes of queues count
+  private List<Commit> read(List<OffsetEvents.Stored> events, boolean updatesQueues) {
     List<Commit> found = new ArrayList<>();
-    for (Record record : batch.records(DECOMPRESSED_BYTES_MAX)) {
-      GroupEvent event = record.key() == null ? null : codec.decode(record.key(), record.value());
+    for (OffsetEvents.Stored each : events) {
+      GroupEvent event = each.event();
       if (event instanceof GroupEvent.OffsetStored stored) {
         var partition = new TopicPartition(stored.topic(), stored.partition());
         long valid =
@@ -142,17 +131,17 @@ final class OffsetReplay {
         Uuid id = stored.offset().topicId();
         boolean isOfDeletedTopic = !id.isZero() && !topicNames.containsKey(id);
         var key = new Key(stored.groupId(), false, partition);
-        found.add(new Commit(key, record.offset(), isOfDeletedTopic ? null : offset));
+        found.add(new Commit(key, each.position(), isOfDeletedTopic ? null : offset));
       } else if (event instanceof GroupEvent.OffsetRemoved removed) {
         var partition = new TopicPartition(removed.topic(), removed.partition());
-        found.add(new Commit(new Key(removed.groupId(), false, partition), record.offset(), null));
+        found.add(new Commit(new Key(removed.groupId(), false, partition), each.position(), null));
       } else if (event
               instanceof GroupEvent.ShareChanged(String group, ShareEvent.Progress progress)
           && queueKey(group, progress.partition()) instanceof Key key) {
         ShareProgress value = Objects.requireNonNullElse(progress.value(), ShareProgress.DEFAULT);
         long next = storedOf(key.partition).validOffset(value);
         long start = Math.min(value.startOffset(), next);
-        found.add(new Commit(key, record.offset(), start < 0 ? null : CommittedOffset.of(start)));
+        found.add(new Commit(key, each.position(), start < 0 ? null : CommittedOffset.of(start)));
         if (updatesQueues) {
           queue(key).apply(value.withNextOffset(next));
         }

@@ -1,5 +1,6 @@
 package barnabas.tools.backup;
 
+import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
@@ -51,7 +52,7 @@ final class PackWriter {
     long timestampMaxMs = -1;
     long firstCommitMs = Long.MAX_VALUE;
     for (RecordBatch batch : batches) {
-      if (RestorePoint.isCommit(batch)) {
+      if (ControlMarker.isCommit(batch)) {
         firstCommitMs = Math.min(firstCommitMs, batch.maxTimestamp());
       } else if (!batch.isControl() && batch.recordCount() > 0) {
         timestampMaxMs = Math.max(timestampMaxMs, batch.maxTimestamp());

@@ -70,7 +70,7 @@ record PartitionRestore(
       } else if (batch.nextOffset() > untilOffset) {
         batches.add(before(batch, untilOffset));
         changed = true;
-      } else if (RestorePoint.isCommit(batch) && !point.includes(batch, stored)) {
+      } else if (ControlMarker.isCommit(batch) && !point.includes(batch, stored)) {
         int coordinatorEpoch = ControlMarker.in(batch).orElseThrow().coordinatorEpoch();
         batches.add(
             abortMarker(

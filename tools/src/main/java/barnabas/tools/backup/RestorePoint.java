@@ -25,11 +25,6 @@ record RestorePoint(long timeMs, boolean isChosen, Map<Manifest.StoredPartition,
     this(timeMs, isChosen, new ConcurrentHashMap<>());
   }
 
-  static boolean isCommit(RecordBatch batch) {
-    return batch.isControl()
-        && ControlMarker.in(batch).filter(ControlMarker::committed).isPresent();
-  }
-
   /// Whether a marker, or a record of the groups' offsets, counts. Those from before the backup do,
   /// even if a broker's clock was wrong then.
   boolean includes(RecordBatch batch, Manifest.StoredPartition partition) {
@@ -50,7 +45,7 @@ record RestorePoint(long timeMs, boolean isChosen, Map<Manifest.StoredPartition,
     for (Manifest.Piece piece : partition.pieces().reversed()) {
       if (piece.endOffset() > end && piece.firstCommitMs() <= timeMs) {
         for (RecordBatch batch : RecordBatches.in(repository.batches(piece))) {
-          if (isCommit(batch) && includes(batch, partition)) {
+          if (ControlMarker.isCommit(batch) && includes(batch, partition)) {
             end = Math.max(end, batch.nextOffset());
           }
         }
@@ -73,7 +68,7 @@ record RestorePoint(long timeMs, boolean isChosen, Map<Manifest.StoredPartition,
         RecordBatches.in(repository.batches(piece)).forEach(batches::add);
       }
       for (RecordBatch batch : batches.reversed()) {
-        if (isCommit(batch) && !includes(batch, partition)) {
+        if (ControlMarker.isCommit(batch) && !includes(batch, partition)) {
           undoneProducers.add(batch.producerId());
         } else if (batch.isControl()) {
           undoneProducers.remove(batch.producerId());

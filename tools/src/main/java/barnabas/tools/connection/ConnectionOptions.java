@@ -133,6 +133,19 @@ public sealed class ConnectionOptions permits ChangeOptions {
     return connect(false, _ -> {});
   }
 
+  /// The same with a client id that no setting overrides.
+  public BlockingAdmin adminWithClientId(String clientId) {
+    ClientSettings settings =
+        settings(
+            Map.of(),
+            all -> {
+              all.put("client.id", clientId);
+              return ClientSettings.of(all);
+            },
+            ClientSettings::unknownKeys);
+    return new BlockingAdmin(loop(), settings);
+  }
+
   private BlockingAdmin connect(boolean patient, Consumer<ToolLoop> reach) {
     Map<String, String> timeout = patient ? Map.of("default.api.timeout.ms", "120000") : Map.of();
     ClientSettings settings = settings(timeout, ClientSettings::of, ClientSettings::unknownKeys);

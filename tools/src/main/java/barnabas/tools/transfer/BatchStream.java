@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the visible batches of a partition's range in order. Owned by one thread.
-final class BatchStream {
+public final class BatchStream {
   /// A log that stays short of the range's end for this long has been truncated.
   private static final int WAIT_MS_MAX = 20_000;
 
@@ -25,14 +25,14 @@ final class BatchStream {
   private boolean sawGap;
 
   /// The offsets from `from` to before `until`.
-  record Range(long from, long until, boolean readCommitted) {}
+  public record Range(long from, long until, boolean readCommitted) {}
 
   /// Retention has deleted the next records.
-  static final class Deleted extends Exception {
+  public static final class Deleted extends Exception {
     private static final long serialVersionUID = 1L;
   }
 
-  BatchStream(Endpoint cluster, TopicPartition partition, Uuid topicId, Range range) {
+  public BatchStream(Endpoint cluster, TopicPartition partition, Uuid topicId, Range range) {
     this.cluster = cluster;
     this.range = range;
     PartitionCursor.Source source =
@@ -58,7 +58,7 @@ final class BatchStream {
   }
 
   /// The next record; null at the end.
-  @Nullable Record record() throws Deleted {
+  public @Nullable Record record() throws Deleted {
     while (records.isEmpty() && nextBatch() != null) {
       for (Record record : batches.remove().records(DECOMPRESSED_BYTES_MAX)) {
         if (record.offset() >= range.from() && record.offset() < range.until()) {
@@ -82,7 +82,7 @@ final class BatchStream {
     return sawGap;
   }
 
-  void skipRecord() {
+  public void skipRecord() {
     records.remove();
   }
 

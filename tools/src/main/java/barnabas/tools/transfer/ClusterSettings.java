@@ -147,7 +147,7 @@ public record ClusterSettings(
   }
 
   /// Removes them from a cluster.
-  void removeFrom(Endpoint target, Refusals refusals) {
+  public void removeFrom(Endpoint target, Refusals refusals) {
     groupConfigs.forEach(
         (group, configs) ->
             configs.keySet().forEach(key -> setGroupConfig(target, refusals, group, key, null)));
@@ -191,7 +191,7 @@ public record ClusterSettings(
     try {
       request.run();
     } catch (ToolFailure refused) {
-      if (Endpoint.isTemporary(refused)) {
+      if (Endpoint.isTemporary(refused) || refused.code() == ErrorCode.PRODUCER_FENCED) {
         throw refused;
       }
       refusals.refused("not copied: " + what + "; " + refused.getMessage(), refused.code());

@@ -4,6 +4,7 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.records.PartitionCursor;
 import barnabas.admin.text.ToolFailure;
+import barnabas.auth.PlainClient;
 import barnabas.client.Admin;
 import barnabas.client.ClusterAdmin;
 import barnabas.client.CopyAdmin;
@@ -28,6 +29,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One side of a copy: blocking calls to a cluster, whose failures name that side. Its methods may
@@ -39,7 +41,9 @@ public final class Endpoint implements AutoCloseable {
   private static final int FETCH_WAIT_MS = 200;
   private static final int DELAYS_PER_CHECK = 10;
 
-  private final ConnectionOptions options;
+  /// Opens further connections.
+  private final Supplier<BlockingAdmin> further;
+
   private final String label;
   private final BlockingAdmin admin;
   private final Consumer<String> warnings;
@@ -51,7 +55,7 @@ public final class Endpoint implements AutoCloseable {
   private record Watch(List<String> topics, Predicate<Topology> isInVain) {}
 
   private Endpoint(
-      ConnectionOptions options,
+      Supplier<BlockingAdmin> further,
       String label,
       BlockingAdmin admin,
       Consumer<String> warnings,
@@ -60,7 +64,7 @@ public final class Endpoint implements AutoCloseable {
     this.fetchSize = fetchSize;
     this.watch = watch;
     this.warnings = warnings;
-    this.options = options;
+    this.further = further;
     this.label = label;
     this.admin = admin;
   }
@@ -71,7 +75,8 @@ public final class Endpoint implements AutoCloseable {
   public static Endpoint of(ConnectionOptions options, String label, Consumer<String> warnings) {
     options.markLongRunning();
     try {
-      return new Endpoint(options, label, options.admin(), warnings, null, newFetchSize());
+      return new Endpoint(
+          options::adminForSingleNodes, label, options.admin(), warnings, null, newFetchSize());
     } catch (ToolFailure unreachable) {
       throw unreachable.exitCode() == ToolFailure.USAGE
           ? unreachable
@@ -83,24 +88,38 @@ public final class Endpoint implements AutoCloseable {
   ///
   /// @param warnings gets a line when a call is slow
   public static Endpoint patient(ConnectionOptions options, Consumer<String> warnings) {
-    return new Endpoint(options, "", options.patientAdmin(), warnings, null, newFetchSize());
+    return new Endpoint(
+        options::patientAdmin, "", options.patientAdmin(), warnings, null, newFetchSize());
+  }
+
+  /// For a cluster that is known to answer. Its calls fail as those of [#of].
+  public static Endpoint withClientId(ConnectionOptions options, String label, String clientId) {
+    return over(() -> options.adminWithClientId(clientId), label);
+  }
+
+  /// Over the clients of a supplier, which may run on a simulated network.
+  public static Endpoint over(Supplier<BlockingAdmin> clients, String label) {
+    return new Endpoint(clients, label, wantingAll(clients.get()), _ -> {}, null, newFetchSize());
   }
 
   /// Whether waiting may help.
-  static boolean isTemporary(ToolFailure failure) {
+  public static boolean isTemporary(ToolFailure failure) {
     return failure.code().retriable() || failure.code() == ErrorCode.BROKER_NOT_AVAILABLE;
   }
 
   /// The same cluster with further connections, since those of one client serve requests in order.
   public Endpoint another() {
-    BlockingAdmin own = admin.isPatient() ? options.patientAdmin() : options.adminForSingleNodes();
-    // Otherwise each further topic would request the metadata of all earlier ones.
-    own.<Boolean>probe(
+    return new Endpoint(further, label, wantingAll(further.get()), warnings, null, newFetchSize());
+  }
+
+  /// Otherwise each further topic would request the metadata of all earlier ones.
+  private static BlockingAdmin wantingAll(BlockingAdmin admin) {
+    admin.<Boolean>probe(
         (one, reply) -> {
           one.cluster().wantAll();
           reply.answered(true);
         });
-    return new Endpoint(options, label, own, warnings, null, newFetchSize());
+    return admin;
   }
 
   /// A view with the same connections, whose calls fail with BROKER_NOT_AVAILABLE once the metadata
@@ -108,7 +127,7 @@ public final class Endpoint implements AutoCloseable {
   ///
   /// @param isInVain runs on the client's thread
   public Endpoint abandoningIf(List<String> topics, Predicate<Topology> isInVain) {
-    return new Endpoint(options, label, admin, warnings, new Watch(topics, isInVain), fetchSize);
+    return new Endpoint(further, label, admin, warnings, new Watch(topics, isInVain), fetchSize);
   }
 
   public <R> R ask(BiConsumer<Admin, Reply<R>> question) {
@@ -167,10 +186,15 @@ public final class Endpoint implements AutoCloseable {
             .filter(name -> visible.topic(name) == null && wanted.test(name))
             .distinct()
             .toList();
-    if (others.isEmpty()) {
-      return others;
+    return denied(others);
+  }
+
+  /// Those among some topics that this user may not describe.
+  public List<String> denied(List<String> topics) {
+    if (topics.isEmpty()) {
+      return topics;
     }
-    return this.<Topology>ask((one, reply) -> one.describe(others, reply))
+    return this.<Topology>ask((one, reply) -> one.describe(topics, reply))
         .topics()
         .values()
         .stream()
@@ -264,6 +288,21 @@ public final class Endpoint implements AutoCloseable {
           ends.put(partition, result.endOffset());
         });
     return ends;
+  }
+
+  public long wallMs() {
+    return admin.loop().wallMs();
+  }
+
+  public long monotonicMs() {
+    return admin.loop().nanos() / 1_000_000;
+  }
+
+  /// The name of its password login; null if it has none.
+  public @Nullable String userName() {
+    return BlockingAdmin.passwordLogin(admin.mechanism()) instanceof PlainClient own
+        ? own.user()
+        : null;
   }
 
   /// Waits, with the connections open.

@@ -13,6 +13,7 @@ import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.wire.CreatePartitionsResponse;
 import barnabas.wire.CreateTopicsResponse;
@@ -29,15 +30,15 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Creates the topics of an import or a restore, keeps their configs like those of their sources,
-/// and finally opens them to producers. Owned by the command's thread.
+/// Creates the topics of an import, a restore or a standby, keeps their configs like those of their
+/// sources, and finally opens them to producers. Owned by the command's thread.
 public final class TargetTopics {
   /// The registry's topic, which it writes to only if that is allowed.
   public static final String SCHEMAS = "_schemas";
 
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
   private static final Set<String> IMPORT_KEYS =
-      Set.of(TopicSettings.IMPORT_SOURCE, TopicSettings.FORMER_IDS);
+      Set.of(TopicSettings.IMPORT_SOURCE, TopicSettings.FORMER_IDS, StandbyState.SOURCE_TOPIC_ID);
   private static final long POLL_MS = 50;
   private static final int POLLS_MAX = 600;
 
@@ -45,8 +46,21 @@ public final class TargetTopics {
   private final Notes notes;
   private final int replicationFactor;
 
+  /// The config that names a copy's source.
+  private final String originKey;
+
   /// @param replicationFactor 0 for that of each source
   public TargetTopics(Endpoint target, Notes notes, int replicationFactor) {
+    this(target, notes, replicationFactor, TopicSettings.IMPORT_SOURCE);
+  }
+
+  /// For a standby, whose topics also lose the configs that their sources lose.
+  public static TargetTopics ofStandby(Endpoint target, Notes notes, int replicationFactor) {
+    return new TargetTopics(target, notes, replicationFactor, StandbyState.SOURCE_TOPIC_ID);
+  }
+
+  private TargetTopics(Endpoint target, Notes notes, int replicationFactor, String originKey) {
+    this.originKey = originKey;
     if (replicationFactor < 0 || replicationFactor > Short.MAX_VALUE) {
       throw ToolFailure.usage(
           "--replication-factor: give a number from 1 to the number of brokers");
@@ -78,7 +92,7 @@ public final class TargetTopics {
 
   /// Creates or updates a topic for each source. Those that exist must be imported from it.
   ///
-  /// @param origin the value of `import.source` for a source
+  /// @param origin the value by which a copy names its source
   /// @return the topics in the target
   public SortedMap<String, TopicDefinition> prepare(
       SortedMap<String, TopicDefinition> sources,
@@ -103,17 +117,39 @@ public final class TargetTopics {
     sources.forEach(
         (name, source) -> {
           TopicDefinition copy = requireNonNull(topics.get(name));
-          if (!copy.importSource().equals(origin.apply(source))) {
+          if (!copy.config(originKey).equals(origin.apply(source))) {
             throw new ToolFailure(
                 ErrorCode.INVALID_REQUEST,
                 name + " was just created by a client; stop that, and delete it");
           }
           SortedMap<String, @Nullable String> changes = new TreeMap<>(differences(source, copy));
+          if (originKey.equals(StandbyState.SOURCE_TOPIC_ID)) {
+            addChangesOfStandby(source, copy, changes);
+          }
           if (!changes.isEmpty()) {
             alter(name, changes);
           }
         });
     return topics;
+  }
+
+  /// A promotion has no source to ask for the former ids.
+  private static void addChangesOfStandby(
+      TopicDefinition source, TopicDefinition copy, SortedMap<String, @Nullable String> changes) {
+    String formerIds = source.config(TopicSettings.FORMER_IDS);
+    if (!formerIds.equals(copy.config(TopicSettings.FORMER_IDS))) {
+      changes.put(TopicSettings.FORMER_IDS, formerIds.isEmpty() ? null : formerIds);
+    }
+    copy.configs()
+        .forEach(
+            (key, value) -> {
+              if (!source.configs().containsKey(key)
+                  && !source.inherited().containsKey(key)
+                  && !isOfTiering(key)
+                  && whyUnsupported(key, value) == null) {
+                changes.put(key, null);
+              }
+            });
   }
 
   /// Gives the copies of dead-letter topics, and of the topics of queues, their [FormerIds].
@@ -134,7 +170,7 @@ public final class TargetTopics {
           || Boolean.parseBoolean(source.config("errors.deadletterqueue.group.enable").strip())) {
         List<Long> own =
             source.partitions().stream().map(each -> requireNonNull(ends.get(each))).toList();
-        setFormerIds(source.name(), formerIds(source).configOfCopy(source.id(), own, own));
+        setFormerIds(source.name(), source.formerIds().configOfCopy(source.id(), own, own));
       }
     }
   }
@@ -144,13 +180,10 @@ public final class TargetTopics {
       TopicDefinition source, List<Long> ends, List<Long> stableEnds, List<Integer> lastEpochs) {
     setFormerIds(
         source.name(),
-        formerIds(source)
+        source
+            .formerIds()
             .withLastEpochs(source.id(), lastEpochs)
             .configOfCopy(source.id(), ends, stableEnds));
-  }
-
-  private static FormerIds formerIds(TopicDefinition source) {
-    return FormerIds.parse(source.config(TopicSettings.FORMER_IDS));
   }
 
   private void setFormerIds(String topic, String config) {
@@ -299,7 +332,7 @@ public final class TargetTopics {
 
   private void create(TopicDefinition source, String origin, int brokers) {
     SortedMap<String, String> configs = initialConfigs(source);
-    configs.put(TopicSettings.IMPORT_SOURCE, origin);
+    configs.put(originKey, origin);
     short replicas = (short) replicationFactorOf(source, brokers);
     try {
       target.<CreateTopicsResponse.CreatableTopicResult>ask(

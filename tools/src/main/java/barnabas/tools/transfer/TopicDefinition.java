@@ -7,6 +7,7 @@ import barnabas.admin.connection.Lookups;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.ConfigAdmin;
+import barnabas.client.FormerIds;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.metadata.command.TopicSettings;
@@ -123,6 +124,10 @@ public record TopicDefinition(
   /// Empty unless it is being imported or restored.
   public String importSource() {
     return config(TopicSettings.IMPORT_SOURCE);
+  }
+
+  public FormerIds formerIds() {
+    return FormerIds.parse(config(TopicSettings.FORMER_IDS));
   }
 
   /// The same with another name, and some configs replaced.

@@ -1,4 +1,4 @@
-package barnabas.tools.backup;
+package barnabas.tools.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

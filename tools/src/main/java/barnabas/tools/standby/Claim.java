@@ -1,0 +1,68 @@
+package barnabas.tools.standby;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.CopyAdmin;
+import barnabas.client.StandbyAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.metadata.image.StandbyState;
+import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.TopicDefinition;
+import barnabas.wire.DeleteTopicsResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import barnabas.wire.Reader;
+import barnabas.wire.Uuid;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
+
+/// A command's right to change a cluster, which lasts until another command claims the cluster.
+///
+/// @param endpoint its changes are refused with PRODUCER_FENCED after that
+record Claim(Site site, StandbyState state, Endpoint endpoint) implements AutoCloseable {
+
+  static boolean isFenced(ToolFailure failure) {
+    return failure.code() == ErrorCode.PRODUCER_FENCED;
+  }
+
+  /// Waits until the partitions' leaders refuse all earlier writers, and have committed what those
+  /// have appended.
+  ///
+  /// @return the end offsets
+  SortedMap<TopicPartition, Long> fence(Collection<TopicDefinition> topics) {
+    Map<TopicPartition, CopyAdmin.Batches> empty = new TreeMap<>();
+    for (TopicDefinition topic : topics) {
+      var nothing = new CopyAdmin.Batches(topic.topicId(), 0, 0, Reader.NO_BYTES);
+      topic.partitions().forEach(partition -> empty.put(partition, nothing));
+    }
+    return endpoint.append(empty);
+  }
+
+  /// Deletes topics by their ids, so that a repeated request can't delete a successor.
+  void delete(Collection<TopicDefinition> topics) {
+    List<Uuid> ids = topics.stream().map(TopicDefinition::topicId).toList();
+    if (!ids.isEmpty()) {
+      endpoint.<DeleteTopicsResponse.DeletableTopicResult>ask(
+          (one, reply) -> new StandbyAdmin(one).deleteTopics(ids, reply));
+    }
+  }
+
+  /// Changes the configs of each topic atomically; null deletes a value.
+  void configure(SortedMap<String, SortedMap<String, @Nullable String>> byTopic) {
+    for (var part : byTopic.entrySet().stream().gather(Gatherers.windowFixed(200)).toList()) {
+      Map<String, SortedMap<String, @Nullable String>> changes = new TreeMap<>();
+      part.forEach(each -> changes.put(each.getKey(), each.getValue()));
+      endpoint.<AlterConfigsResourceResponse>ask(
+          (one, reply) -> one.configs().alterTopics(changes, reply));
+    }
+  }
+
+  @Override
+  public void close() {
+    endpoint.close();
+  }
+}

@@ -1,0 +1,87 @@
+package barnabas.tools.standby;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.TopicPartition;
+import barnabas.client.Transactions;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.image.StandbyState.Role;
+import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TopicDefinition;
+import barnabas.wire.ListTransactionsResponse;
+import java.util.List;
+import java.util.Map;
+
+/// Brings a cluster's logs to a standstill: producers are refused, and no transaction is open.
+record Closing(Site site) {
+
+  /// A transaction whose records are all written gets this long for its commit.
+  private static final long GRACE_MS = 1_000;
+
+  private static final long WAIT_MS_MAX = 60_000;
+  private static final long POLL_MS = 50;
+
+  /// @throws ToolFailure if the cluster has transactions that no coordinator would end
+  void check() {
+    List<String> importing = TopicDefinition.importing(site.topics().values());
+    if (!importing.isEmpty()) {
+      throw new ToolFailure(
+          "first finish the import or restore of %s, or delete those topics"
+              .formatted(Notes.list(importing)));
+    }
+  }
+
+  /// @return a claim in the role CLOSED
+  Claim close() {
+    StandbyState state = site.state();
+    if (!state.role().isCopy()) {
+      try (Claim closing = site.claim(state, Role.CLOSING, state.source())) {
+        endTransactions(closing);
+        state = closing.state();
+      }
+    }
+    Claim closed = site.claim(state, Role.CLOSED, state.source());
+    try {
+      closed.fence(site.topics().values());
+      return closed;
+    } catch (ToolFailure failure) {
+      closed.close();
+      throw failure;
+    }
+  }
+
+  /// A closed partition drops markers, so a transaction that committed later would be lost.
+  private void endTransactions(Claim claim) {
+    Endpoint cluster = claim.endpoint();
+    Map<TopicPartition, Long> open = claim.fence(site.topics().values());
+    long beganMs = cluster.monotonicMs();
+    while (true) {
+      Map<TopicPartition, Long> stable = cluster.stableOffsets(open.keySet());
+      open.entrySet()
+          .removeIf(each -> requireNonNull(stable.get(each.getKey())) >= each.getValue());
+      long waitedMs = cluster.monotonicMs() - beganMs;
+      if (open.isEmpty()) {
+        return;
+      } else if (waitedMs > WAIT_MS_MAX) {
+        throw new ToolFailure(
+            "transactions do not end in %s; see './barnabas transactions'"
+                .formatted(Notes.list(open.keySet())));
+      } else if (waitedMs > GRACE_MS) {
+        abortAll(cluster);
+      }
+      cluster.pause(POLL_MS);
+    }
+  }
+
+  private void abortAll(Endpoint cluster) {
+    List<ListTransactionsResponse.TransactionState> ongoing =
+        cluster.ask((one, reply) -> one.transactions().list(List.of("Ongoing"), List.of(), reply));
+    for (var each : ongoing) {
+      site.notes().add("aborting the open transaction of " + each.transactionalId());
+      cluster.<Transactions.Identity>ask(
+          (one, reply) -> one.transactions().fence(each.transactionalId(), reply));
+    }
+  }
+}

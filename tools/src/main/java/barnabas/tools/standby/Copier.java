@@ -1,0 +1,356 @@
+package barnabas.tools.standby;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.CopyAdmin;
+import barnabas.client.StandbyAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.image.StandbyState.Order;
+import barnabas.metadata.schema.StagedBatches;
+import barnabas.metadata.schema.StagedPoint;
+import barnabas.tools.standby.PartitionFollower.Mode;
+import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.Notes;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.TakeStandbyPointResponse;
+import barnabas.wire.TakeStandbyPointResponse.PointCommit;
+import barnabas.wire.TakeStandbyPointResponse.PointTopic;
+import barnabas.wire.Uuid;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Copies the source to the standby in rounds (ADR 46). Owned by the command's thread.
+///
+/// A round takes a point at the source, copies all partitions up to it, stores the point, and only
+/// then applies what was staged. Whenever the round is interrupted, the last stored point and the
+/// direct appends since then are a state that can be promoted.
+final class Copier {
+
+  private static final long SURPLUS_BYTES_MAX = 32 << 20;
+
+  private final Endpoint source;
+  private final Claim claim;
+  private final Endpoint standby;
+  private final Appends direct;
+  private final FollowedTopics topics;
+  private final FollowedGroups groups = new FollowedGroups();
+  private final FollowedSettings settings;
+  private final Map<TopicPartition, Integer> replacedBeforeEpochs = new HashMap<>();
+  private Staging staging;
+  private @Nullable StagedPoint lastPoint;
+
+  /// The offset in [#staging] of the next point's first entry.
+  private long firstOffset;
+
+  private SortedMap<String, String> refusedGroups = new TreeMap<>();
+  private long incarnations;
+  private boolean hasCopiedSettings;
+
+  /// Whether a fetch of the last round has failed. Staging more would then only fill the disk.
+  private boolean hasFailed;
+
+  /// The result of a round.
+  ///
+  /// @param obstacle why no point was stored; empty if one was
+  /// @param partitions the number of followed ones
+  record Round(String obstacle, int partitions) {
+    boolean hasStoredPoint() {
+      return obstacle.isEmpty();
+    }
+  }
+
+  /// Finishes the work of the previous copier.
+  Copier(Endpoint source, Claim claim, CopierOptions options) {
+    this.source = source;
+    this.claim = claim;
+    this.standby = claim.endpoint();
+    this.direct = new Appends(standby);
+    this.staging = Staging.open(claim);
+    this.topics = new FollowedTopics(source, claim, options.replicationFactor, this::append);
+    this.settings = new FollowedSettings(source, standby, options);
+    if (staging.lastPoint() instanceof Staging.Stored stored) {
+      if (replay(stored).preview().incomplete().isEmpty()) {
+        replay(stored).apply(Set.of());
+        lastPoint = stored.point();
+      } else {
+        claim.site().notes().add("the standby has lost records, so it needs a new first point");
+        Staging.delete(claim);
+        staging = Staging.open(claim);
+      }
+    }
+    firstOffset = staging.nextOffset();
+  }
+
+  static TakeStandbyPointResponse takePoint(Endpoint source) {
+    return source.ask((one, reply) -> new StandbyAdmin(one).takePoint(reply));
+  }
+
+  /// What the standby has refused, although points are stored.
+  List<String> warnings() {
+    List<String> all = new ArrayList<>(settings.refusals());
+    refusedGroups.forEach(
+        (group, reason) -> all.add("not copied: the offsets of group " + group + "; " + reason));
+    if (!topics.failure().isEmpty()) {
+      all.add(topics.failure());
+    }
+    return all;
+  }
+
+  /// The groups that lack their offsets of the last point.
+  Set<String> refusedGroups() {
+    return refusedGroups.keySet();
+  }
+
+  /// Has the next round copy the settings before its point.
+  void refreshSettings() {
+    hasCopiedSettings = false;
+  }
+
+  /// @throws ToolFailure after which only a new copier can continue
+  Round round() {
+    long timeMs = standby.wallMs();
+    TakeStandbyPointResponse point;
+    try {
+      point = takePoint(source);
+    } catch (ToolFailure failure) {
+      return new Round(temporary(failure), 0);
+    }
+    Pairing.requireSource(claim.state(), StandbyState.parse(point.state()));
+    if (!hasCopiedSettings) {
+      settings.copy(point.metadataIndex());
+      hasCopiedSettings = true;
+    }
+    List<PointTopic> selected =
+        point.topics().stream().filter(each -> topics.selects(each.name())).toList();
+    topics.update(selected);
+    List<String> obstacles = new ArrayList<>();
+    List<PartitionFollower> followers = aim(point, obstacles);
+    copy(followers, obstacles);
+    noteDivergence(followers, obstacles);
+    // A source that was rolled back lacks topics too, but then other topics diverge.
+    if (followers.stream().noneMatch(each -> each.divergence() != null) && !hasFailed) {
+      topics.deleteAllBut(selected);
+    }
+    if (obstacles.isEmpty() && !followers.stream().allMatch(Copier::isAtPoint)) {
+      obstacles.add("compaction, retention or an election at the source has overtaken the copy");
+    }
+    if (obstacles.isEmpty()) {
+      store(point, followers, timeMs);
+    }
+    if (settings.isDue(point.metadataIndex())) {
+      settings.copy(point.metadataIndex());
+    }
+    return new Round(obstacles.isEmpty() ? "" : obstacles.getFirst(), followers.size());
+  }
+
+  private static boolean isAtPoint(PartitionFollower follower) {
+    return follower.hasReachedGoal() && !follower.missesPoint();
+  }
+
+  /// @return the followers of the point's partitions
+  private List<PartitionFollower> aim(TakeStandbyPointResponse point, List<String> obstacles) {
+    if (!point.obstacle().isEmpty()) {
+      obstacles.add("at the source, " + point.obstacle());
+    }
+    List<PartitionFollower> all = new ArrayList<>();
+    List<TopicPartition> leaderless = new ArrayList<>();
+    for (PointTopic topic : point.topics()) {
+      boolean hasOffsets = topic.name().equals(FollowedGroups.TOPIC);
+      if (!hasOffsets && !topics.selects(topic.name())) {
+        continue;
+      }
+      List<PartitionFollower> own =
+          hasOffsets ? groups.followers(topic) : topics.followers(topic.topicId());
+      if (own.size() < topic.partitions().size()) {
+        obstacles.add(topics.whyMissing(topic));
+      }
+      for (int index = 0; index < Math.min(own.size(), topic.partitions().size()); index++) {
+        PartitionFollower follower = own.get(index);
+        follower.aim(topic.partitions().get(index), point.incarnations() != incarnations);
+        all.add(follower);
+        if (!follower.hasGoal()) {
+          leaderless.add(follower.partition);
+        }
+      }
+    }
+    incarnations = point.incarnations();
+    if (!leaderless.isEmpty()) {
+      obstacles.add("the source has no leader for " + Notes.list(leaderless));
+    }
+    return all;
+  }
+
+  private void copy(List<PartitionFollower> followers, List<String> obstacles) {
+    boolean mayStorePoint =
+        obstacles.isEmpty()
+            && !hasFailed
+            && followers.stream().allMatch(each -> each.divergence() == null);
+    Mode mode = lastPoint == null ? Mode.DIRECT : mayStorePoint ? Mode.STAGED : Mode.UNSTAGED_ONLY;
+    Map<Boolean, List<PartitionFollower>> ofSchemas =
+        followers.stream()
+            .collect(Collectors.partitioningBy(each -> each.order() == Order.SCHEMAS));
+    List<PartitionFollower> schemas = requireNonNull(ofSchemas.get(true));
+    String failure = copy(schemas, mode);
+    if (failure.isEmpty() && !lacksSchemas(schemas)) {
+      failure = copy(requireNonNull(ofSchemas.get(false)), mode);
+    }
+    hasFailed = !failure.isEmpty();
+    if (hasFailed) {
+      obstacles.add(failure);
+    }
+  }
+
+  /// A promoted standby would give the id of a schema that it lacks to another one.
+  private boolean lacksSchemas(List<PartitionFollower> schemas) {
+    return !schemas.stream().allMatch(PartitionFollower::hasReachedGoal);
+  }
+
+  /// @return why the source has stopped sending; empty if it has not
+  private String copy(List<PartitionFollower> followers, Mode mode) {
+    for (PartitionFollower each : followers) {
+      // The groups' offsets go to the copier's memory.
+      each.begin(each.partition.topic().equals(FollowedGroups.TOPIC) ? Mode.DIRECT : mode);
+    }
+    var fetches = new FetchLoop(source);
+    List<PartitionFollower> wanting = new ArrayList<>(followers);
+    long surplusBytes = 0;
+    while (true) {
+      direct.flush();
+      staging.flush();
+      for (PartitionFollower each : wanting) {
+        surplusBytes +=
+            each.wantsRecords() ? 0 : each.keepSurplus(SURPLUS_BYTES_MAX - surplusBytes);
+      }
+      wanting.removeIf(each -> !each.wantsRecords());
+      if (wanting.isEmpty()) {
+        return "";
+      }
+      SourceFetch fetch;
+      try {
+        fetch = SourceFetch.of(source, fetches, wanting);
+      } catch (ToolFailure failure) {
+        return temporary(failure);
+      }
+      wanting.forEach(fetch::deliver);
+    }
+  }
+
+  private static String temporary(ToolFailure ofSource) {
+    if (!Endpoint.isTemporary(ofSource)) {
+      throw ofSource;
+    }
+    return String.valueOf(ofSource.getMessage());
+  }
+
+  private void append(TopicPartition partition, CopyAdmin.Batches batches, boolean isStaged) {
+    if (isStaged) {
+      staging.add(
+          new StagedBatches(
+              batches.topicId(),
+              partition.partition(),
+              batches.offset(),
+              batches.logStartOffset(),
+              batches.records()));
+    } else {
+      direct.add(partition, batches);
+    }
+  }
+
+  /// A topic that a point covers is never copied again unasked: the standby may have the only copy
+  /// of its last records.
+  private void noteDivergence(List<PartitionFollower> followers, List<String> obstacles) {
+    for (PartitionFollower each : followers) {
+      if (!(each.divergence() instanceof String reason)) {
+        continue;
+      }
+      String text = "the source's %s differs from its copy: %s".formatted(each.partition, reason);
+      if (each.hasAdvanced()) {
+        // Perhaps only staged batches differ, which a new copier discards.
+        throw new ToolFailure(ErrorCode.OFFSET_NOT_AVAILABLE, text);
+      } else if (lastPoint == null) {
+        topics.delete(
+            topics.copies().stream().filter(t -> t.topicId().equals(each.copyId)).toList());
+        throw new ToolFailure(ErrorCode.OFFSET_NOT_AVAILABLE, text + "; it is copied again");
+      }
+      obstacles.addFirst(
+          text + "; './barnabas standby rejoin' saves the records that only the standby has");
+    }
+  }
+
+  private void store(
+      TakeStandbyPointResponse point, List<PartitionFollower> followers, long timeMs) {
+    List<PartitionFollower> copied =
+        followers.stream().filter(each -> !each.copyId.isZero()).toList();
+    copied.forEach(PartitionFollower::finishPoint);
+    groups.commit(point.commits());
+    refreshGroups(point, copied);
+    groups.changes(new GroupPositions(source, topics)).forEach(staging::add);
+    Map<Uuid, List<Long>> ends = new LinkedHashMap<>();
+    copied.forEach(
+        each ->
+            ends.computeIfAbsent(each.copyId, _ -> new ArrayList<>()).add(each.goal().endOffset()));
+    var next =
+        new StagedPoint(
+            timeMs,
+            firstOffset,
+            ends.entrySet().stream()
+                .map(each -> new StagedPoint.CoveredTopic(each.getKey(), each.getValue()))
+                .toList(),
+            decidedCommits(point.commits()));
+    Staging.Stored stored = staging.store(next, point.nextProducerId());
+    lastPoint = next;
+    firstOffset = staging.nextOffset();
+    refusedGroups = replay(stored).apply(Set.of());
+    groups.applied(refusedGroups.keySet());
+  }
+
+  /// The offsets in a partition are staged again if it is new here, or has had an unclean election.
+  private void refreshGroups(TakeStandbyPointResponse point, List<PartitionFollower> copied) {
+    Set<String> names = new HashSet<>();
+    Map<TopicPartition, Integer> before = new HashMap<>(replacedBeforeEpochs);
+    replacedBeforeEpochs.clear();
+    for (PartitionFollower each : copied) {
+      int epoch = each.goal().replacedBeforeEpoch();
+      replacedBeforeEpochs.put(each.partition, epoch);
+      if (before.getOrDefault(each.partition, -1) != epoch) {
+        names.add(each.partition.topic());
+      }
+    }
+    if (!names.isEmpty()) {
+      Set<Uuid> ids =
+          point.topics().stream()
+              .filter(each -> names.contains(each.name()))
+              .map(PointTopic::topicId)
+              .collect(Collectors.toSet());
+      groups.refresh(names::contains, ids::contains);
+    }
+  }
+
+  private List<StagedPoint.DecidedCommit> decidedCommits(List<PointCommit> commits) {
+    List<StagedPoint.DecidedCommit> decided = new ArrayList<>();
+    for (PointCommit each : commits) {
+      if (topics.follower(new TopicPartition(each.topic(), each.partition()))
+          instanceof PartitionFollower follower) {
+        decided.add(
+            new StagedPoint.DecidedCommit(
+                follower.copyId, each.partition(), each.producerId(), each.decidedMs()));
+      }
+    }
+    return decided;
+  }
+
+  private PointReplay replay(Staging.Stored stored) {
+    return new PointReplay(standby, staging, stored, PointReplay.byId(topics.copies()));
+  }
+}

@@ -1,0 +1,152 @@
+package barnabas.tools.standby;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.admin.text.Times;
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.metadata.image.MinIsr;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.image.StandbyState.Role;
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.transfer.KeptGroups;
+import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TopicDefinition;
+import barnabas.wire.DescribeProducersResponse;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Checks that a promotion would work.
+@Command(
+    name = "drill",
+    description = {
+      "Checks that a promotion by this user would work now, and changes nothing.",
+      "The copier goes on. The exit code is 1 if a check fails."
+    },
+    footer = "  ./barnabas standby drill -b west:9092 --max-age 10s")
+final class DrillCommand implements Callable<Integer> {
+
+  private final Terminal terminal;
+
+  @Mixin ConnectionOptions connecting = new ConnectionOptions();
+  @Mixin KeptGroups kept = new KeptGroups();
+
+  @Option(
+      names = "--max-age",
+      paramLabel = "TIME",
+      description = "The oldest acceptable point (default: 1m).")
+  String maxAge = "1m";
+
+  private boolean hasFailed;
+
+  DrillCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() {
+    long ageMsMax = Times.spanMs("--max-age", maxAge);
+    try (Site site = Site.of(connecting, "", Site.newHolder(), new Notes(terminal, "standby"))) {
+      StandbyState state = site.state();
+      if (!state.role().mayBecome(Role.PROMOTING)) {
+        throw new ToolFailure(PromotionPlan.whyNoStandby(state));
+      }
+      if (check("all partitions accept appends", () -> requireWritable(site))) {
+        check("the last point is whole and recent", () -> requirePoint(site, ageMsMax));
+      }
+      check("this user may promote", () -> requirePermissions(site));
+      check("the copier reports no trouble", () -> require(state.trouble()));
+    }
+    return hasFailed ? ToolFailure.REFUSED : 0;
+  }
+
+  private boolean check(String what, Runnable test) {
+    try {
+      test.run();
+      terminal.result("ok      " + what, Map.of("check", what, "ok", true));
+      return true;
+    } catch (ToolFailure failure) {
+      hasFailed = true;
+      String reason = String.valueOf(failure.getMessage());
+      terminal.result(
+          "FAILED  " + what + ": " + reason, Map.of("check", what, "ok", false, "reason", reason));
+      return false;
+    }
+  }
+
+  private static void require(String fault) {
+    if (!fault.isEmpty()) {
+      throw new ToolFailure(fault);
+    }
+  }
+
+  private static void requireWritable(Site site) {
+    Topology cluster = site.endpoint().describe();
+    SortedMap<String, String> minimums =
+        site.endpoint()
+            .ask(
+                (one, reply) ->
+                    one.configs().ofTopics(cluster.topics().keySet(), MinIsr.KEY, reply));
+    List<TopicPartition> lacking = new ArrayList<>();
+    for (Topology.Topic topic : cluster.topics().values()) {
+      int minimum = Integer.parseInt(minimums.getOrDefault(topic.name(), "1").strip());
+      for (int index = 0; index < topic.partitions().size(); index++) {
+        var partition = topic.partitions().get(index);
+        if (partition.leaderId() < 0
+            || partition.inSyncReplicas().size()
+                < MinIsr.effective(minimum, partition.replicas().size())) {
+          lacking.add(new TopicPartition(topic.name(), index));
+        }
+      }
+    }
+    if (!lacking.isEmpty()) {
+      throw new ToolFailure(
+          "%s lack a leader or replicas in sync; './barnabas cluster' says what to do"
+              .formatted(Notes.list(lacking)));
+    }
+  }
+
+  private void requirePoint(Site site, long ageMsMax) {
+    PromotionPlan plan = PromotionPlan.of(site);
+    require(String.join("; ", plan.obstacles(kept, false)));
+    long nowMs = site.endpoint().wallMs();
+    PromoteCommand.describe(plan, nowMs, terminal);
+    if (nowMs - requireNonNull(plan.point()).timeMs() > ageMsMax) {
+      throw new ToolFailure("it is older than " + maxAge + "; see the copier's log");
+    }
+  }
+
+  /// Sends the promotion's requests in forms that change nothing.
+  private static void requirePermissions(Site site) {
+    StandbyState state = site.state();
+    site.store(state.next(Role.PROMOTING, site.holder(), state.source()), true);
+    SortedMap<String, TopicDefinition> topics = site.topics();
+    site.endpoint().requireVisible("this user", Site::isCopied);
+    site.endpoint()
+        .<SortedMap<TopicPartition, List<DescribeProducersResponse.ProducerState>>>ask(
+            (one, reply) ->
+                one.describeProducers(TopicDefinition.partitionsOf(topics.values()), reply));
+    Map<String, SortedMap<String, @Nullable String>> unchanged = new TreeMap<>();
+    topics.keySet().forEach(name -> unchanged.put(name, new TreeMap<>()));
+    if (!unchanged.isEmpty()) {
+      site.endpoint()
+          .<AlterConfigsResourceResponse>ask(
+              (one, reply) -> one.validating().configs().alterTopics(unchanged, reply));
+    }
+    // Empty appends in the copier's epoch change nothing, and fence nobody.
+    try (var same = new Claim(site, state, site.connect().apply(state.clientId()))) {
+      same.fence(topics.values());
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package barnabas.tools.standby;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.metadata.image.StandbyState;
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TopicSelection;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Runs the copier.
+@Command(
+    name = "follow",
+    description = {
+      "Makes an empty cluster a standby, and copies the primary to it until it is stopped.",
+      "It outlasts failures of both clusters, and waits while this cluster is the primary."
+    },
+    footer = {
+      "  ./barnabas standby follow --from east:9092 -b west:9092",
+      "  ./barnabas standby follow --from east:9092 -b west:9092 --exclude 'tmp-*'"
+    })
+final class FollowCommand implements Callable<Integer> {
+
+  /// A service manager must not restart a copier that another one has replaced.
+  static final int SUPERSEDED = 3;
+
+  private static final long RETRY_MS = 2_000;
+
+  private final Terminal terminal;
+
+  @Mixin ConnectionOptions connecting = new ConnectionOptions();
+  @Mixin SourceOptions from = new SourceOptions();
+  @Mixin TopicSelection selection = new TopicSelection();
+  @Mixin CopierOptions options = new CopierOptions();
+
+  @Option(names = "--once", description = "Stop when one point is stored.")
+  boolean once;
+
+  FollowCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() {
+    var notes = new Notes(terminal, "standby");
+    String holder = Following.HOLDER_PREFIX + Site.newHolder();
+    var wanted = new StandbyState.Source("", from.address, selection.text());
+    try (Site site = Site.of(connecting, "", holder, notes);
+        Site source = awaitSource(site);
+        var following =
+            new Following(
+                site,
+                source.endpoint(),
+                wanted,
+                options,
+                line -> terminal.message("standby: " + line))) {
+      if (once) {
+        following.awaitPoint();
+        terminal.println("a point is stored");
+        return 0;
+      }
+      while (true) {
+        following.step();
+      }
+    } catch (Following.Superseded _) {
+      terminal.message("standby: another copier has taken over this standby");
+      return SUPERSEDED;
+    }
+  }
+
+  /// An address that has worked before is not taken for a typing error.
+  private Site awaitSource(Site site) {
+    while (true) {
+      try {
+        return from.connect(site.holder(), site.notes());
+      } catch (ToolFailure failure) {
+        if (once
+            || failure.exitCode() == ToolFailure.USAGE
+            || !site.state().source().address().equals(from.address)) {
+          throw failure;
+        }
+        site.notes().add(failure.getMessage() + "; retrying");
+        site.endpoint().pause(RETRY_MS);
+      }
+    }
+  }
+}

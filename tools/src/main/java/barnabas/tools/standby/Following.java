@@ -1,0 +1,204 @@
+package barnabas.tools.standby;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.image.StandbyState.Role;
+import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TopicSelection;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a [Copier] for as long as the cluster is a standby, through all failures of both clusters.
+/// Owned by the command's thread.
+///
+/// While the cluster has another role, it waits. So each region can run one for good, and the right
+/// one copies after a switch.
+final class Following implements AutoCloseable {
+
+  /// Begins the holder of a copier's claims.
+  static final String HOLDER_PREFIX = "copier-";
+
+  private static final long INTERVAL_MS = 400;
+  private static final long PARTITIONS_PER_MS = 50;
+  private static final long RETRY_MS = 1_000;
+
+  /// A shorter trouble is not reported, and a report is not replaced sooner.
+  private static final long TROUBLE_MS = 5_000;
+
+  private static final int ROUNDS_WITHOUT_POINT_MAX = 20;
+
+  private final Site site;
+  private final Endpoint source;
+  private final StandbyState.Source wanted;
+  private final CopierOptions options;
+  private final Consumer<String> log;
+  private @Nullable Claim claim;
+  private @Nullable Copier copier;
+  private boolean hasClaimed;
+  private boolean hasStarted;
+  private long wellMs;
+  private long reportedMs;
+  private String reported = "";
+  private String logged = "";
+
+  /// @param wanted without the source's id
+  Following(
+      Site site,
+      Endpoint source,
+      StandbyState.Source wanted,
+      CopierOptions options,
+      Consumer<String> log) {
+    this.site = site;
+    this.source = source;
+    this.wanted = wanted;
+    this.options = options;
+    this.log = log;
+    this.wellMs = site.endpoint().monotonicMs();
+    this.reportedMs = wellMs - TROUBLE_MS;
+  }
+
+  /// Runs one round, or waits a moment.
+  ///
+  /// @return whether a point was stored
+  /// @throws ToolFailure if the first point is refused for good
+  /// @throws Superseded if another copier has taken over
+  boolean step() {
+    long beganMs = site.endpoint().monotonicMs();
+    long intervalMs = RETRY_MS;
+    boolean hasStored = false;
+    try {
+      if (copier != null || begin()) {
+        Copier.Round round = requireNonNull(copier).round();
+        List<String> warnings = requireNonNull(copier).warnings();
+        hasStored = round.hasStoredPoint();
+        hasStarted |= hasStored;
+        wellMs = hasStored ? site.endpoint().monotonicMs() : wellMs;
+        report(hasStored ? String.join("; ", warnings) : round.obstacle(), hasStored);
+        intervalMs = Math.max(INTERVAL_MS, round.partitions() / PARTITIONS_PER_MS);
+      }
+    } catch (ToolFailure failure) {
+      if (!hasStarted && !Endpoint.isTemporary(failure) && !Claim.isFenced(failure)) {
+        throw failure;
+      }
+      failed(failure);
+    }
+    site.endpoint().pause(Math.max(1, intervalMs - (site.endpoint().monotonicMs() - beganMs)));
+    return hasStored;
+  }
+
+  /// Runs rounds until one has stored a point.
+  void awaitPoint() {
+    for (int round = 1; !step(); round++) {
+      if (round == ROUNDS_WITHOUT_POINT_MAX) {
+        throw new ToolFailure(logged);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    if (claim != null) {
+      claim.close();
+    }
+    claim = null;
+    copier = null;
+  }
+
+  /// @return false if the cluster's role makes it wait
+  private boolean begin() {
+    StandbyState state = site.state();
+    if (state.role() == Role.STANDBY && isSuperseded(state)) {
+      throw new Superseded();
+    } else if (state.role() != Role.STANDBY
+        && !(state.isPrimary() && state.source().id().isEmpty())) {
+      return waitAs(state);
+    }
+    StandbyState other = StandbyState.parse(Copier.takePoint(source).state());
+    // The point may just have given this cluster its id.
+    Pairing.requireDistinct(state.id().isEmpty() ? site.state() : state, other);
+    if (Pairing.follows(other, state) && (state.isPrimary() || !other.isPrimary())) {
+      return waitAs(state);
+    } else if (state.isPrimary()) {
+      requireNoTopics();
+      Pairing.requirePrimary(other);
+      TopicSelection selection = TopicSelection.parse(wanted.selection());
+      source.requireVisible("the primary's user", name -> FollowedTopics.selects(selection, name));
+      new FollowedSettings(source, site.endpoint(), options).check();
+    } else {
+      Pairing.requireSource(state, other);
+    }
+    var followed = new StandbyState.Source(other.id(), wanted.address(), wanted.selection());
+    hasClaimed = true;
+    claim = site.claim(state, Role.STANDBY, followed);
+    reported = "";
+    copier = new Copier(source, claim, options);
+    return true;
+  }
+
+  private boolean isSuperseded(StandbyState state) {
+    return hasClaimed
+        && state.holder().startsWith(HOLDER_PREFIX)
+        && !state.holder().equals(site.holder());
+  }
+
+  private boolean waitAs(StandbyState state) {
+    hasStarted = true;
+    say(
+        "this cluster has the role %s; waiting until it can follow"
+            .formatted(state.role().label()));
+    return false;
+  }
+
+  private void requireNoTopics() {
+    Set<String> own = site.topics().keySet();
+    if (!own.isEmpty()) {
+      throw new ToolFailure(
+          "a new standby must have no topics, but this cluster has %s; -b names the standby, and --from its source"
+              .formatted(Notes.list(own)));
+    }
+  }
+
+  private void failed(ToolFailure failure) {
+    try {
+      if (!Claim.isFenced(failure)) {
+        report(String.valueOf(failure.getMessage()), false);
+      }
+    } catch (ToolFailure unreported) {
+      say("the standby's health can't be updated: " + unreported.getMessage());
+    }
+    close();
+  }
+
+  /// Writes a lasting trouble to the log and to the standby's health.
+  private void report(String trouble, boolean hasStored) {
+    long nowMs = site.endpoint().monotonicMs();
+    if (!hasStored && hasStarted && nowMs - wellMs < TROUBLE_MS) {
+      return;
+    }
+    say(trouble.isEmpty() ? "the standby is up to date, and can be promoted" : trouble);
+    if (claim != null
+        && !trouble.equals(reported)
+        && (trouble.isEmpty() || nowMs - reportedMs >= TROUBLE_MS)) {
+      reported = trouble;
+      reportedMs = nowMs;
+      site.store(claim.state().withTrouble(trouble), false);
+    }
+  }
+
+  private void say(String line) {
+    if (!line.equals(logged)) {
+      logged = line;
+      log.accept(line);
+    }
+  }
+
+  /// Ends the command, where other failures are retried.
+  static final class Superseded extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+}

@@ -1,0 +1,142 @@
+package barnabas.tools.standby;
+
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.Admin;
+import barnabas.client.CommittedOffset;
+import barnabas.client.Reply;
+import barnabas.client.ShareAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.metadata.schema.StagedGroup;
+import barnabas.tools.transfer.Endpoint;
+import barnabas.wire.AlterShareGroupOffsetsRequest.BackedUpPage;
+import barnabas.wire.AlterShareGroupOffsetsRequest.BackedUpState;
+import barnabas.wire.AlterShareGroupOffsetsResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Sets the offsets of groups and the state of queues on the standby, many groups at a time.
+///
+/// The offsets get no leader epochs. Those of the source would make a consumer take the standby's
+/// log for truncated (KIP-320).
+///
+/// @param partitions resolves a topic's id and an index; null for a deleted topic
+record GroupUpdates(
+    Endpoint standby, BiFunction<Uuid, Integer, @Nullable TopicPartition> partitions) {
+
+  private static final int GROUPS_AT_ONCE = 50;
+
+  private record Request(String group, BiConsumer<Admin, Reply<Boolean>> send) {}
+
+  /// @return the reason for each group that has refused, as one with members does
+  SortedMap<String, String> apply(List<StagedGroup> groups) {
+    SortedMap<String, String> refused = new TreeMap<>();
+    send(groups.stream().filter(StagedGroup::replaces).map(GroupUpdates::deletion), refused);
+    List<Request> updates = new ArrayList<>();
+    for (StagedGroup group : groups) {
+      if (!refused.containsKey(group.groupId())) {
+        addUpdates(group, updates);
+      }
+    }
+    send(updates.stream(), refused);
+    return refused;
+  }
+
+  private static Request deletion(StagedGroup group) {
+    return request(
+        group,
+        BlockingAdmin.<Admin, String>unless(
+            List.of(ErrorCode.GROUP_ID_NOT_FOUND),
+            "",
+            (one, reply) -> one.groups().delete(group.groupId(), reply)));
+  }
+
+  private void addUpdates(StagedGroup group, List<Request> updates) {
+    Map<TopicPartition, CommittedOffset> offsets = new TreeMap<>();
+    for (StagedGroup.StagedOffset each : group.offsets()) {
+      if (!(partitions.apply(each.topicId(), each.partition()) instanceof TopicPartition to)) {
+        continue;
+      } else if (each.progress().hasRemaining()) {
+        updates.add(queueUpdate(group, to, each));
+      } else {
+        offsets.put(to, new CommittedOffset(each.offset(), -1, each.metadata()));
+      }
+    }
+    if (!offsets.isEmpty()) {
+      updates.add(
+          GroupUpdates.<String>request(
+              group, (one, reply) -> one.groups().commit(group.groupId(), offsets, reply)));
+    }
+  }
+
+  private static Request queueUpdate(
+      StagedGroup group, TopicPartition partition, StagedGroup.StagedOffset staged) {
+    var state =
+        new BackedUpState(
+            staged.progress(),
+            staged.pages().stream().map(page -> new BackedUpPage(page.entries())).toList());
+    return GroupUpdates.<AlterShareGroupOffsetsResponse>request(
+        group,
+        (one, reply) ->
+            new ShareAdmin(one)
+                .restore(
+                    group.groupId(),
+                    Map.of(partition, staged.offset()),
+                    Map.of(partition, state),
+                    reply));
+  }
+
+  private static <R> Request request(StagedGroup group, BiConsumer<Admin, Reply<R>> send) {
+    return new Request(
+        group.groupId(),
+        (one, reply) -> send.accept(one, Reply.of(_ -> reply.answered(true), reply::failed)));
+  }
+
+  private void send(Stream<Request> requests, SortedMap<String, String> refused) {
+    for (List<Request> part : requests.gather(Gatherers.windowFixed(GROUPS_AT_ONCE)).toList()) {
+      List<Map.Entry<String, ToolFailure>> failures =
+          standby.ask((one, reply) -> sendAll(one, part, reply));
+      for (var each : failures) {
+        ToolFailure failure = each.getValue();
+        if (Endpoint.isTemporary(failure) || Claim.isFenced(failure)) {
+          throw failure;
+        }
+        refused.put(each.getKey(), String.valueOf(failure.getMessage()));
+      }
+    }
+  }
+
+  private static void sendAll(
+      Admin admin, List<Request> requests, Reply<List<Map.Entry<String, ToolFailure>>> outcome) {
+    List<Map.Entry<String, ToolFailure>> failures = new ArrayList<>();
+    var open = new AtomicInteger(requests.size());
+    Runnable ended =
+        () -> {
+          if (open.decrementAndGet() == 0) {
+            outcome.answered(failures);
+          }
+        };
+    for (Request request : requests) {
+      request.send.accept(
+          admin,
+          Reply.of(
+              _ -> ended.run(),
+              (code, text) -> {
+                var failure = new ToolFailure(code, BlockingAdmin.errorMessage(code, text));
+                failures.add(Map.entry(request.group, failure));
+                ended.run();
+              }));
+    }
+  }
+}

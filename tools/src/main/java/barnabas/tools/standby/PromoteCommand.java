@@ -1,0 +1,114 @@
+package barnabas.tools.standby;
+
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.Durations;
+import barnabas.admin.text.ToolFailure;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.schema.StagedPoint;
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.transfer.KeptGroups;
+import barnabas.tools.transfer.Notes;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Makes the standby a primary, without its source.
+@Command(
+    name = "promote",
+    description = {
+      "Makes the standby a primary at its last point, for when the primary is lost.",
+      "Shows what may be lost. After an interruption, run it again."
+    },
+    footer = {
+      "  ./barnabas standby promote -b west:9092",
+      "  ./barnabas standby promote -b west:9092 --execute"
+    })
+final class PromoteCommand implements Callable<Integer> {
+
+  /// A copier that has stored a point this recently can still reach the primary.
+  private static final long ALIVE_MS = 5_000;
+
+  private final Terminal terminal;
+
+  @Mixin ConnectionOptions connecting = new ConnectionOptions();
+  @Mixin KeptGroups kept = new KeptGroups();
+
+  @Option(names = "--execute", description = "Promote it (default: dry run).")
+  boolean execute;
+
+  @Option(
+      names = "--force",
+      description = "Also without a complete point: transactions may be torn.")
+  boolean force;
+
+  PromoteCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() {
+    try (Site site = Site.of(connecting, "", Site.newHolder(), new Notes(terminal, "standby"))) {
+      StandbyState state = site.state();
+      if (state.isPrimary() && !state.source().id().isEmpty()) {
+        if (execute) {
+          new Promotion(site, kept, force).run();
+        }
+        terminal.result("this cluster is the primary already", Map.of("role", "primary"));
+        return 0;
+      }
+      PromotionPlan plan = PromotionPlan.of(site);
+      List<String> obstacles = plan.obstacles(kept, force);
+      if (!obstacles.isEmpty()) {
+        throw new ToolFailure(obstacles.getFirst());
+      }
+      describe(plan, site.endpoint().wallMs(), terminal);
+      if (plan.point() instanceof StagedPoint point
+          && site.endpoint().wallMs() - point.timeMs() < ALIVE_MS) {
+        terminal.message(
+            "standby: the primary still answers the copier; './barnabas standby switch' would lose nothing");
+      }
+      if (!execute) {
+        terminal.println("nothing was changed; add --execute to promote it");
+        return 0;
+      }
+      long aborted = new Promotion(site, kept, force).run();
+      terminal.result(
+          "this cluster is the primary; open transactions were aborted in "
+              + Counts.partitions(aborted),
+          Map.of("role", "primary", "partitionsWithAborts", aborted));
+      terminal.println(
+          "restart the clients with its address, and keep them from the old primary; './barnabas standby rejoin' makes that a standby");
+      return 0;
+    }
+  }
+
+  /// Prints what may be lost.
+  static void describe(PromotionPlan plan, long nowMs, Terminal terminal) {
+    if (!(plan.point() instanceof StagedPoint point)) {
+      terminal.println("there is no point: any record may be missing, and any transaction torn");
+      return;
+    }
+    long ageMs = Math.max(0, nowMs - point.timeMs());
+    terminal.result(
+        "the last point is of %s, %s ago; what %s has accepted since then may be lost"
+            .formatted(
+                Instant.ofEpochMilli(point.timeMs()),
+                Durations.format(ageMs / 1000.0),
+                plan.state().source().address()),
+        Map.of("pointTimeMs", point.timeMs(), "pointAgeMs", ageMs));
+    if (!plan.uncovered().isEmpty()) {
+      terminal.result(
+          "these topics are newer than the point, and may lack earlier records too: "
+              + Notes.list(plan.uncovered()),
+          Map.of("uncoveredTopics", plan.uncovered()));
+    }
+    if (!plan.state().source().selection().isEmpty()) {
+      terminal.println("only some topics were copied: " + plan.state().source().selection());
+    }
+  }
+}

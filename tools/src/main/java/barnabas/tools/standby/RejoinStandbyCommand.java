@@ -1,0 +1,93 @@
+package barnabas.tools.standby;
+
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.transfer.Notes;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Makes a former primary, or a standby that has diverged, a standby again.
+@Command(
+    name = "rejoin",
+    description = {
+      "Makes the old primary the standby of the promoted cluster.",
+      "Saves the records that only it has, and deletes their topics so that they are copied again."
+    },
+    footer = {
+      "  ./barnabas standby rejoin --from west:9092 -b east:9092",
+      "  ./barnabas standby rejoin --from west:9092 -b east:9092 --save unsent --execute",
+      "  ./barnabas produce orders --json --file unsent/orders.jsonl -b west:9092"
+    })
+final class RejoinStandbyCommand implements Callable<Integer> {
+
+  private final Terminal terminal;
+
+  @Mixin ConnectionOptions connecting = new ConnectionOptions();
+  @Mixin SourceOptions from = new SourceOptions();
+
+  @Option(
+      names = "--save",
+      paramLabel = "FOLDER",
+      description = "Where the unsent records go, as TOPIC.jsonl (default: unsent-records).")
+  Path folder = Path.of("unsent-records");
+
+  @Option(names = "--execute", description = "Make it a standby (default: dry run).")
+  boolean execute;
+
+  @Option(
+      names = "--undo-promotion",
+      description = "Also if this cluster is the one that was promoted last.")
+  boolean undoesPromotion;
+
+  RejoinStandbyCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() {
+    var notes = new Notes(terminal, "standby");
+    String holder = Site.newHolder();
+    try (Site site = Site.of(connecting, "", holder, notes);
+        Site source = from.connect(holder, notes)) {
+      var rejoin = new Rejoin(site, source, from.address);
+      if (rejoin.undoesPromotion() && !undoesPromotion) {
+        throw new ToolFailure(
+            "this cluster was promoted from %s, and so is the newer primary; swap -b and --from, or give --undo-promotion"
+                .formatted(from.address));
+      } else if (!execute) {
+        for (TopicDivergence each : rejoin.plan()) {
+          if (each.hasDiverged()) {
+            print(each.topic().name(), new UnsentRecords(site, source, each).count());
+          }
+        }
+        terminal.println("nothing was changed; add --execute to make this cluster a standby");
+        return 0;
+      }
+      rejoin.run(folder).forEach(this::print);
+      terminal.println(
+          "this cluster is a standby; keep this running: ./barnabas standby follow --from %s -b %s"
+              .formatted(from.address, connecting.given().get(ConnectionOptions.SERVERS)));
+      return 0;
+    }
+  }
+
+  private void print(String topic, long unsent) {
+    String file = folder.resolve(topic + ".jsonl").toString();
+    String saved =
+        unsent == 0
+            ? "it has no unsent records"
+            : "%s %s in %s"
+                .formatted(
+                    Counts.of(unsent, "unsent record"), execute ? "saved" : "would be saved", file);
+    terminal.result(
+        "%s has diverged, and %s copied again; %s"
+            .formatted(topic, execute ? "will be" : "would be", saved),
+        Map.of("topic", topic, "unsentRecords", unsent, "file", unsent == 0 ? "" : file));
+  }
+}

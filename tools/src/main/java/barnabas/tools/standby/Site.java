@@ -1,0 +1,87 @@
+package barnabas.tools.standby;
+
+import barnabas.client.StandbyAdmin;
+import barnabas.metadata.config.InternalTopic;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.image.StandbyState.Role;
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TopicDefinition;
+import barnabas.wire.AlterStandbyResponse;
+import barnabas.wire.SqlNames;
+import java.util.SortedMap;
+import java.util.UUID;
+import java.util.function.Function;
+
+/// One of the two clusters, as a command sees it. Owned by the command's thread.
+///
+/// @param connect opens further connections with a client id
+/// @param holder a random value that identifies this run of the command
+record Site(Endpoint endpoint, Function<String, Endpoint> connect, String holder, Notes notes)
+    implements AutoCloseable {
+
+  /// Connects to a cluster, or fails quickly.
+  ///
+  /// @param label begins its error messages
+  static Site of(ConnectionOptions options, String label, String holder, Notes notes) {
+    // A fetch of many megabytes over a slow link takes longer than the usual limit.
+    options.properties.putIfAbsent("request.timeout.ms", "30000");
+    return new Site(
+        Endpoint.of(options, label, _ -> {}),
+        clientId -> Endpoint.withClientId(options, label, clientId),
+        holder,
+        notes);
+  }
+
+  static String newHolder() {
+    return UUID.randomUUID().toString();
+  }
+
+  StandbyState state() {
+    return StandbyState.parse(endpoint.ask((one, reply) -> new StandbyAdmin(one).describe(reply)));
+  }
+
+  /// Gives the cluster a role, and fences the command that has acted for it so far.
+  ///
+  /// @throws ToolFailure with PRODUCER_FENCED if the cluster's state is no longer `before`
+  Claim claim(StandbyState before, Role role, StandbyState.Source source) {
+    StandbyState next = before.next(role, holder, source);
+    store(next, false);
+    return new Claim(this, next, connect.apply(next.clientId()));
+  }
+
+  Claim claimAs(Role role) {
+    StandbyState before = state();
+    return claim(before, role, before.source());
+  }
+
+  /// The same for a command that makes no further change.
+  StandbyState setRole(StandbyState before, Role role) {
+    StandbyState next = before.next(role, holder, before.source());
+    store(next, false);
+    return next;
+  }
+
+  void store(StandbyState state, boolean validateOnly) {
+    endpoint.<AlterStandbyResponse>ask(
+        (one, reply) -> new StandbyAdmin(one).alter(state.text(), validateOnly, reply));
+  }
+
+  /// The topics that a standby copies, if they are selected.
+  SortedMap<String, TopicDefinition> topics() {
+    return TopicDefinition.of(endpoint, endpoint.describe(), topic -> isCopied(topic.name()));
+  }
+
+  /// Groups and transactions are copied by their results, and SQL's election names brokers.
+  static boolean isCopied(String topic) {
+    return InternalTopic.named(topic) == null
+        && !topic.equals(StandbyState.STAGING_TOPIC)
+        && !topic.equals(SqlNames.SERVERS);
+  }
+
+  @Override
+  public void close() {
+    endpoint.close();
+  }
+}

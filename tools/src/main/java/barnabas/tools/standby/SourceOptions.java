@@ -1,0 +1,28 @@
+package barnabas.tools.standby;
+
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.transfer.Notes;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The options that name the primary.
+final class SourceOptions {
+
+  @Option(
+      names = "--from",
+      required = true,
+      paramLabel = "HOST:PORT",
+      description = "A broker of the primary, or a comma-separated list.")
+  String address = "";
+
+  @Option(
+      names = "--from-config",
+      paramLabel = "FILE",
+      description = "Kafka's client properties for the primary, for TLS and SASL.")
+  @Nullable String config;
+
+  /// @param holder see [Site#holder]
+  Site connect(String holder, Notes notes) {
+    return Site.of(ConnectionOptions.ofSource(address, config), "the primary: ", holder, notes);
+  }
+}

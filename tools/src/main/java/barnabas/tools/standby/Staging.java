@@ -1,0 +1,197 @@
+package barnabas.tools.standby;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.CopyAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.schema.StagedEntry;
+import barnabas.metadata.schema.StagedPoint;
+import barnabas.record.BatchBuilder;
+import barnabas.record.Record;
+import barnabas.record.RecordBatch;
+import barnabas.tools.transfer.BatchStream;
+import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.TopicDefinition;
+import barnabas.wire.CreateTopicsResponse.CreatableTopicResult;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.Writer;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The standby's topic with the points, and with the entries that wait for one
+/// (docs/format/standby.md). Owned by the command's thread.
+final class Staging {
+
+  static final TopicPartition PARTITION = new TopicPartition(StandbyState.STAGING_TOPIC, 0);
+
+  private static final int REPLICAS = 3;
+  private static final int BATCH_BYTES = 1 << 20;
+  private static final long TRIM_INTERVAL_MS = 5_000;
+  private static final Map<String, String> CONFIGS =
+      Map.of(
+          "cleanup.policy", "delete",
+          "flush.messages", "1",
+          "segment.bytes", Integer.toString(64 << 20),
+          "unclean.leader.election.enable", "false");
+
+  private final Endpoint cluster;
+  private final TopicDefinition topic;
+  private final Appends appends;
+  private BatchBuilder batch = new BatchBuilder();
+  private int batchEntries;
+  private long endOffset;
+  private long trimmedMs;
+
+  /// A point, and its offset in the topic.
+  record Stored(StagedPoint point, long offset) {}
+
+  private Staging(Endpoint cluster, TopicDefinition topic, long endOffset) {
+    this.cluster = cluster;
+    this.topic = topic;
+    this.appends = new Appends(cluster);
+    this.endOffset = endOffset;
+  }
+
+  /// For reading, while a copier may go on. Null if there is no such topic.
+  static @Nullable Staging toRead(Endpoint cluster) {
+    return find(cluster) instanceof TopicDefinition topic
+        ? new Staging(
+            cluster, topic, requireNonNull(cluster.endOffsets(List.of(PARTITION)).get(PARTITION)))
+        : null;
+  }
+
+  /// Creates the topic if need be, and fences its earlier writers.
+  static Staging open(Claim claim) {
+    Endpoint cluster = claim.endpoint();
+    TopicDefinition topic = find(cluster);
+    if (topic == null) {
+      short replicas = (short) Math.min(REPLICAS, cluster.describe().brokers().size());
+      cluster.<CreatableTopicResult>ask(
+          BlockingAdmin.unless(
+              List.of(ErrorCode.TOPIC_ALREADY_EXISTS),
+              CreatableTopicResult.DEFAULT,
+              (one, reply) ->
+                  one.createTopic(PARTITION.topic(), 1, replicas, new TreeMap<>(CONFIGS), reply)));
+      topic = find(cluster);
+    }
+    if (topic == null) {
+      throw new ToolFailure(ErrorCode.REQUEST_TIMED_OUT, PARTITION.topic() + " does not appear");
+    }
+    return new Staging(cluster, topic, requireNonNull(claim.fence(List.of(topic)).get(PARTITION)));
+  }
+
+  /// Discards all points. The cluster can't be promoted until it has a new one.
+  static void delete(Claim claim) {
+    claim.delete(Stream.ofNullable(find(claim.endpoint())).toList());
+  }
+
+  private static @Nullable TopicDefinition find(Endpoint cluster) {
+    return TopicDefinition.of(
+            cluster, cluster.describe(), each -> each.name().equals(PARTITION.topic()))
+        .get(PARTITION.topic());
+  }
+
+  /// The offset of the next entry.
+  long nextOffset() {
+    return endOffset + batchEntries;
+  }
+
+  /// The entry is durable after [#flush].
+  void add(StagedEntry entry) {
+    batch.append(RecordBatch.NONE, null, encode(entry));
+    batchEntries++;
+    if (batch.sizeInBytes() >= BATCH_BYTES) {
+      endBatch(0);
+    }
+  }
+
+  void flush() {
+    endBatch(0);
+    appends.flush();
+  }
+
+  /// Stores a point. All its entries and direct appends must be durable or added, and the previous
+  /// point applied.
+  ///
+  /// @param usedProducerId makes this cluster skip the source's producer ids, also those of
+  ///   producers that have written nothing yet and may come here after a promotion
+  Stored store(StagedPoint point, long usedProducerId) {
+    flush();
+    long offset = endOffset;
+    batch.producer(usedProducerId, (short) RecordBatch.NONE, RecordBatch.NONE);
+    // Only points have timestamps, so the log's largest one is the time of the last point.
+    batch.append(point.timeMs(), null, encode(point));
+    batchEntries++;
+    boolean trims = Math.abs(point.timeMs() - trimmedMs) >= TRIM_INTERVAL_MS;
+    trimmedMs = trims ? point.timeMs() : trimmedMs;
+    endBatch(trims ? point.firstOffset() : 0);
+    appends.flush();
+    return new Stored(point, offset);
+  }
+
+  /// Null if there is none.
+  @Nullable Stored lastPoint() {
+    long start = requireNonNull(cluster.startOffsets(List.of(PARTITION)).get(PARTITION));
+    List<Stored> last = new ArrayList<>();
+    read(
+        start,
+        endOffset,
+        (offset, entry) -> {
+          if (entry instanceof StagedPoint point) {
+            last.clear();
+            last.add(new Stored(point, offset));
+          }
+        });
+    return last.isEmpty() ? null : last.getFirst();
+  }
+
+  /// Visits the entries of a point in their order.
+  void readEntries(Stored stored, Consumer<StagedEntry> visitor) {
+    read(stored.point.firstOffset(), stored.offset, (_, entry) -> visitor.accept(entry));
+  }
+
+  private void read(long from, long until, BiConsumer<Long, StagedEntry> visitor) {
+    var range = new BatchStream.Range(from, until, false);
+    var stream = new BatchStream(cluster, PARTITION, topic.topicId(), range);
+    try {
+      while (stream.record() instanceof Record record) {
+        visitor.accept(
+            record.offset(), StagedEntry.read(new Reader(requireNonNull(record.value()))));
+        stream.skipRecord();
+      }
+    } catch (BatchStream.Deleted _) {
+      throw new ToolFailure(
+          ErrorCode.OFFSET_NOT_AVAILABLE, "the copier has stored a newer point meanwhile");
+    }
+  }
+
+  private void endBatch(long logStartOffset) {
+    if (batchEntries > 0) {
+      RecordBatch built = batch.build();
+      built.assign(endOffset, RecordBatch.NONE);
+      appends.add(
+          PARTITION,
+          new CopyAdmin.Batches(topic.topicId(), endOffset, logStartOffset, built.bytes()));
+      endOffset += batchEntries;
+      batch = new BatchBuilder();
+      batchEntries = 0;
+    }
+  }
+
+  private static ByteBuffer encode(StagedEntry entry) {
+    var out = new Writer();
+    entry.write(out);
+    return out.toBuffer();
+  }
+}

@@ -1,0 +1,96 @@
+package barnabas.tools.standby;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.output.ShutdownHook;
+import barnabas.tools.output.Terminal;
+import barnabas.tools.transfer.KeptGroups;
+import barnabas.tools.transfer.Notes;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Swaps the roles of two running clusters.
+@Command(
+    name = "switch",
+    description = {
+      "Swaps the roles of the primary and its standby, and loses nothing.",
+      "Both refuse producers for a few seconds. After an interruption, run it again."
+    },
+    footer = {
+      "  ./barnabas standby switch --from east:9092 -b west:9092",
+      "  ./barnabas standby switch --from east:9092 -b west:9092 --execute"
+    })
+final class SwitchCommand implements Callable<Integer> {
+
+  private final Terminal terminal;
+
+  @Mixin ConnectionOptions connecting = new ConnectionOptions();
+  @Mixin SourceOptions from = new SourceOptions();
+  @Mixin CopierOptions options = new CopierOptions();
+  @Mixin KeptGroups kept = new KeptGroups();
+
+  @Option(names = "--execute", description = "Swap the roles (default: dry run).")
+  boolean execute;
+
+  @Option(names = "--cancel", description = "Instead, give an interrupted switch up.")
+  boolean cancel;
+
+  SwitchCommand(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  @Override
+  public Integer call() {
+    var notes = new Notes(terminal, "standby");
+    String holder = Site.newHolder();
+    try (Site standby = Site.of(connecting, "", holder, notes);
+        Site primary = from.connect(holder, notes)) {
+      String address = connecting.given().getOrDefault(ConnectionOptions.SERVERS, "");
+      var switchover = new Switchover(primary, standby, address, options, kept);
+      switchover.check();
+      String winner = cancel ? from.address : address;
+      String loser = cancel ? address : from.address;
+      List<String> unselected = cancel ? List.of() : switchover.unselectedTopics();
+      if (!unselected.isEmpty()) {
+        terminal.result(
+            "these topics are not copied; they stay at %s, and refuse producers too: %s"
+                .formatted(from.address, Notes.list(unselected)),
+            Map.of("unselectedTopics", unselected));
+      }
+      if (execute) {
+        run(switchover);
+      }
+      terminal.result(
+          (execute
+                  ? "%s is the primary, and %s its standby"
+                  : "%s would be the primary, and %s its standby")
+              .formatted(winner, loser),
+          Map.of("primary", winner, "standby", loser));
+      terminal.println(
+          execute
+              ? "the clients need the primary's address; keep this running: ./barnabas standby follow --from %s -b %s"
+                  .formatted(winner, loser)
+              : "nothing was changed; add --execute to do it");
+      return 0;
+    }
+  }
+
+  private void run(Switchover switchover) {
+    String advice = "run the same command again, or give up with --cancel --execute";
+    try (var _ = new ShutdownHook(() -> terminal.message("standby: interrupted; " + advice))) {
+      if (cancel) {
+        switchover.cancel();
+      } else {
+        switchover.run();
+      }
+    } catch (ToolFailure failure) {
+      throw cancel
+          ? failure
+          : new ToolFailure(failure.code(), failure.getMessage() + "; " + advice);
+    }
+  }
+}
