@@ -105,7 +105,7 @@ export function NotRunning({ worker: { state, reason } }: { worker: Worker }) {
   const [title, text] = EXPLANATIONS[state] ?? [`Kafka Connect is ${state}`, ""];
   return (
     <Empty icon="connector" title={title}>
-      <Prose text={`${reason} ${text}`} />
+      <Prose text={state === "disabled" && reason ? reason : `${reason} ${text}`} />
     </Empty>
   );
 }

@@ -57,7 +57,7 @@ function NotRunning({ status: { state, reason } }: { status: SqlStatus }) {
       {start.error && <Failure error={start.error} />}
       <Card>
         <Empty icon="sql" title={title} action={action}>
-          <Prose text={`${reason} ${text}`} />
+          <Prose text={state === "disabled" && reason ? reason : `${reason} ${text}`} />
         </Empty>
       </Card>
     </>

@@ -9,6 +9,7 @@ import barnabas.host.node.ChildSettings;
 import barnabas.host.node.LazyRegistry;
 import barnabas.host.os.HostMeter;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.StandbyState;
 import barnabas.process.ServiceState;
 import barnabas.wire.Problem;
 import barnabas.wire.ProblemKind;
@@ -28,9 +29,14 @@ import org.slf4j.LoggerFactory;
 /// it, so a broker without it loads none of its code. Shared by all threads, and guarded by this
 /// object; only [#stop] blocks.
 ///
+/// No service runs unless the cluster is a primary (ADR 46).
+///
 /// @param <S> its status in a DescribeNode response
 abstract class Service<S> {
   private static final Logger LOG = LoggerFactory.getLogger(Service.class);
+
+  private static final String STANDBY_REASON =
+      "this cluster is a standby; tables, SQL and connectors start when it is promoted";
 
   private final Description description;
   private final @Nullable Path jars;
@@ -41,6 +47,7 @@ abstract class Service<S> {
   private String disabledReason;
   private Map<String, String> configs = Map.of();
   private ClusterImage image = ClusterImage.EMPTY;
+  private boolean isPrimary = true;
   private @Nullable Context context;
   private @Nullable RunningService<S> running;
 
@@ -92,6 +99,7 @@ abstract class Service<S> {
   final synchronized void configure(Map<String, String> current, ClusterImage newest) {
     configs = current;
     image = newest;
+    isPrimary = StandbyState.of(newest).isPrimary();
     reconcile();
   }
 
@@ -119,6 +127,8 @@ abstract class Service<S> {
       return null;
     } else if (!disabledReason.isEmpty()) {
       return statusOf(ServiceState.DISABLED, disabledReason);
+    } else if (!isPrimary) {
+      return statusOf(ServiceState.DISABLED, STANDBY_REASON);
     }
     return running != null
         ? running.status(listener)
@@ -130,8 +140,9 @@ abstract class Service<S> {
     if (jars == null || context == null || !isWanted(configs, image)) {
       return List.of();
     }
+    // Settings that would keep it off after a promotion are a problem of a standby too.
     RestartPolicy.Health health =
-        running != null
+        running != null && isPrimary
             ? running.health()
             : RestartPolicy.Health.WELL.downBecause(description.optional ? "" : disabledReason);
     List<Problem> problems = new ArrayList<>(health.problems());
@@ -148,6 +159,10 @@ abstract class Service<S> {
     return problems;
   }
 
+  final synchronized boolean isPrimary() {
+    return isPrimary;
+  }
+
   /// Null until the node serves.
   final synchronized @Nullable Context context() {
     return context;
@@ -159,6 +174,12 @@ abstract class Service<S> {
       LOG.warn("the settings ask for a service that can't run: {}", disabledReason);
     }
     if (jars == null || context == null || !disabledReason.isEmpty()) {
+      return;
+    }
+    if (!isPrimary) {
+      if (running != null) {
+        running.suspend("this cluster is a standby");
+      }
       return;
     }
     boolean wanted = isWanted(configs, image);

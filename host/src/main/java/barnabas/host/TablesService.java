@@ -143,6 +143,7 @@ final class TablesService extends Service<String> implements CatalogProvider {
                   new TableSettings(on.keys()),
                   () -> tables,
                   topic -> topicExists.test(topic),
+                  this::isPrimary,
                   () -> requireNonNullElse(status(""), "it was not started by the launcher")),
               new RunningInspector(
                   inspectorJars, new TableSettings(on.keys()), topic -> topicConfigs.apply(topic)));

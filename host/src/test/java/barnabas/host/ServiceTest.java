@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.host.child.RestartPolicy;
 import barnabas.host.child.RunningService;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.ImageEvents;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.image.StandbyState.Role;
 import barnabas.process.ServiceState;
 import barnabas.wire.Problem;
 import java.nio.file.Path;
@@ -79,6 +83,28 @@ class ServiceTest {
         });
   }
 
+  @Test
+  void aServiceRunsOnlyWhileItsClusterIsAPrimary() {
+    var service = new Recorded(JARS, "");
+    service.configure(ON, imageOf(Role.STANDBY));
+    service.begin(SERVING);
+    assertThat(events).isEmpty();
+
+    service.configure(ON, imageOf(Role.PRIMARY));
+    service.configure(ON, imageOf(Role.CLOSING));
+
+    assertThat(events)
+        .containsExactly("start", "wanted true", "suspend: this cluster is a standby");
+    assertThat(service.status("A")).startsWith("disabled this cluster is a standby");
+    assertThat(service.problems(2)).isEmpty();
+  }
+
+  private static ClusterImage imageOf(Role role) {
+    StandbyState state = StandbyState.NONE.next(role, "holder", StandbyState.NONE.source());
+    return ClusterImage.EMPTY.with(
+        List.of(ImageEvents.config(ConfigResource.ALL_BROKERS, StandbyState.KEY, state.text())));
+  }
+
   private final class Recorded extends Service<String> {
     Recorded(Path jars, String disabledReason) {
       super(new Description("it", "The service", "Nothing works.", false), jars, disabledReason);
@@ -101,6 +127,11 @@ class ServiceTest {
         @Override
         public void configure(boolean wanted, Map<String, String> configs, ClusterImage image) {
           events.add("wanted " + wanted);
+        }
+
+        @Override
+        public void suspend(String reason) {
+          events.add("suspend: " + reason);
         }
 
         @Override

@@ -12,6 +12,9 @@ public interface RunningService<S> {
   /// @param wanted whether these configs ask for the service on this broker
   void configure(boolean wanted, Map<String, String> configs, ClusterImage image);
 
+  /// Stops the process until the next [#configure], without blocking.
+  void suspend(String reason);
+
   /// @param listener the listener of the requesting client, which determines advertised hosts
   S status(String listener);
 

@@ -42,6 +42,11 @@ public final class RunningConnect implements RunningService<ConnectWorker> {
   }
 
   @Override
+  public void suspend(String reason) {
+    thread.loop().post(() -> supervisor.suspend(reason));
+  }
+
+  @Override
   public ConnectWorker status(String listener) {
     ConnectWorker worker = status.worker();
     return worker.withUrl(programs.urlFor(listener, worker.url()));

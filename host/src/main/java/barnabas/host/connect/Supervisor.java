@@ -57,6 +57,9 @@ final class Supervisor {
   /// The plugins that the latest worker loaded.
   private Map<String, String> loaded = Map.of();
 
+  /// Why no worker may run for now; empty if one may.
+  private String suspension = "";
+
   private @Nullable Runnable stopped;
 
   /// A snapshot for other threads.
@@ -78,6 +81,7 @@ final class Supervisor {
 
   void want(List<String> plugins) {
     loop.requireCurrent();
+    suspension = "";
     if (!plugins.equals(wanted)) {
       wanted = plugins;
       installIsDue = true;
@@ -89,6 +93,14 @@ final class Supervisor {
         installer.kill();
       }
     }
+    reconcile();
+  }
+
+  /// Stops the worker until the next [#want]. The plugins stay installed.
+  void suspend(String reason) {
+    loop.requireCurrent();
+    suspension = reason;
+    worker.forgetFailures();
     reconcile();
   }
 
@@ -107,10 +119,16 @@ final class Supervisor {
       startInstaller();
     }
     Map<String, String> folders = installed == null ? Map.of() : installed.folders();
-    boolean needed = stopped == null && installed != null && (always || !folders.isEmpty());
+    boolean needed =
+        stopped == null
+            && suspension.isEmpty()
+            && installed != null
+            && (always || !folders.isEmpty());
     if (worker.hasProcess()) {
       if (stopped != null) {
         worker.stop("the broker is stopping");
+      } else if (!suspension.isEmpty()) {
+        worker.stop(suspension);
       } else if (!needed || !loaded.equals(folders)) {
         worker.stop(needed ? "its plugins have changed" : "there is no plugin left");
       } else if (programs.hasNewLogin()) {

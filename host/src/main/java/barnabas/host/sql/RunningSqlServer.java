@@ -45,6 +45,11 @@ public final class RunningSqlServer implements RunningService<SqlServer> {
   }
 
   @Override
+  public void suspend(String reason) {
+    thread.loop().post(() -> supervisor.suspend(reason));
+  }
+
+  @Override
   public SqlServer status(String listener) {
     SqlServer server = status.server();
     SqlPlan plan = program.plan();

@@ -62,6 +62,14 @@ final class SqlSupervisor implements RestartPolicy.Owner {
     changed();
   }
 
+  /// Stops the server until the next [#want].
+  void suspend(String reason) {
+    loop.requireCurrent();
+    wanted = false;
+    server.stop(reason);
+    changed();
+  }
+
   /// @param then runs once no process is left
   void stop(Runnable then) {
     loop.requireCurrent();

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public final class CatalogReader {
   private final TableSettings settings;
   private final Supplier<Map<String, Map<String, String>>> enabled;
   private final Predicate<String> exists;
+  private final BooleanSupplier isPrimary;
   private final Supplier<String> problem;
   private Map<String, String> client = Map.of();
   private @Nullable CatalogLog log;
@@ -44,10 +46,12 @@ public final class CatalogReader {
       TableSettings settings,
       Supplier<Map<String, Map<String, String>>> enabled,
       Predicate<String> exists,
+      BooleanSupplier isPrimary,
       Supplier<String> problem) {
     this.settings = settings;
     this.enabled = enabled;
     this.exists = exists;
+    this.isPrimary = isPrimary;
     this.problem = problem;
   }
 
@@ -84,7 +88,7 @@ public final class CatalogReader {
       String topic = status.topic();
       if (user.permissions().allow(Operation.DESCRIBE, Resource.topic(topic))) {
         TableStatus shown =
-            !topics.contains(topic)
+            !topics.contains(topic) || !isPrimary.getAsBoolean()
                 ? status.in(TableStatus.State.STOPPED, "")
                 : user.permissions().allow(Operation.READ, Resource.topic(topic))
                     ? status

@@ -51,6 +51,10 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
   private final Consumer<Consumer<ClusterImage>> images;
   private final RestartPolicy writer;
   private boolean owned;
+
+  /// Why no writer may run for now; empty if one may.
+  private String suspension = "";
+
   private volatile String refusal = "";
   private Loop.Timer linger = Loop.Timer.NONE;
   private Loop.Timer nextClaim = Loop.Timer.NONE;
@@ -82,6 +86,7 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
         .loop()
         .post(
             () -> {
+              suspension = "";
               Ownership claim = image.remoteLogs().tables();
               owned =
                   Ownership.mayChange(
@@ -93,6 +98,18 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
               }
               writer.forgetFailures();
               sendTables();
+              changed();
+            });
+  }
+
+  @Override
+  public void suspend(String reason) {
+    thread
+        .loop()
+        .post(
+            () -> {
+              suspension = reason;
+              owned = false;
               changed();
             });
   }
@@ -131,10 +148,12 @@ public final class RunningWriter implements RunningService<String>, RestartPolic
 
   @Override
   public void changed() {
-    boolean wanted = !tables.get().isEmpty();
+    boolean wanted = suspension.isEmpty() && !tables.get().isEmpty();
     Map<String, String> now = settings.keys().watched(TableSettings.CLIENT_CONFIG);
     if (stopped != null) {
       writer.stop("the broker is stopping");
+    } else if (!suspension.isEmpty()) {
+      writer.stop(suspension);
     } else if (!refusal.isEmpty()) {
       writer.stop("this cluster is not the owner of the warehouse");
     } else if (writer.hasProcess() && !now.isEmpty() && !now.equals(login)) {

@@ -78,6 +78,19 @@ class SupervisorTest {
   }
 
   @Test
+  void aSuspendedWorkerStartsAgainWithItsInstalledPlugins() {
+    running(A);
+
+    on(() -> supervisor.suspend("a test"));
+    workers.getLast().end(0);
+    assertThat(workers).singleElement().matches(worker -> worker.stopped);
+    on(() -> supervisor.want(List.of(A)));
+
+    assertThat(workers).hasSize(2);
+    assertThat(installers).hasSize(1);
+  }
+
+  @Test
   void aNewLoginHasTheWorkerReplaced() {
     running(A);
 

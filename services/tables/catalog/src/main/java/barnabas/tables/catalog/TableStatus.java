@@ -51,7 +51,8 @@ public record TableStatus(
     FAILED,
     /// Continuing would lose or double records, so an operator has to decide.
     BLOCKED,
-    /// The topic is deleted, or has no table any more. The table is still readable.
+    /// The topic is deleted or has no table any more, or the cluster is a standby. The table is
+    /// still readable.
     STOPPED
   }
 
