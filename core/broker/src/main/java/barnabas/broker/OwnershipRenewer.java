@@ -11,6 +11,7 @@ import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.image.Ownership;
+import barnabas.metadata.image.StandbyState;
 import barnabas.replica.remote.OwnerTokens;
 import barnabas.replica.schema.OwnerDetails;
 import barnabas.world.Outcome;
@@ -136,8 +137,10 @@ final class OwnershipRenewer {
     }
   }
 
+  /// A standby has its primary's topics with their configs, but writes no table.
   private boolean isWanted() {
-    return store == Ownership.Store.TIERS || !tables.isEmpty();
+    return store == Ownership.Store.TIERS
+        || (!tables.isEmpty() && StandbyState.of(shard.image()).isPrimary());
   }
 
   /// A cluster without tables has no timer for them.

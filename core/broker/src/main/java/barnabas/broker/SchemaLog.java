@@ -176,7 +176,9 @@ public final class SchemaLog {
 
   private @Nullable String whyReadOnly(Topic topic) {
     TopicSettings settings = TopicSettings.of(configs, shard.image(), TOPIC);
-    if (topic.partitions().size() != 1 || settings.deleted()) {
+    if (!shard.settings().standby().isPrimary()) {
+      return "this cluster is a standby; change schemas at the primary, which 'barnabas standby status' names";
+    } else if (topic.partitions().size() != 1 || settings.deleted()) {
       return "the topic _schemas must have one partition and cleanup.policy=compact, which"
           + " 'barnabas schemas adopt' sets";
     }

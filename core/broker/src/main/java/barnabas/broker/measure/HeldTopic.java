@@ -138,7 +138,10 @@ record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long i
         },
         () -> {
           KINDS.forEach(kind -> owner.problems().resolve(kind, topic.name()));
-          found.values().forEach(each -> owner.problems().report(each, intervalMs));
+          // A standby removes what its primary has removed, and gets the offsets a moment later.
+          if (owner.settings().standby().isPrimary()) {
+            found.values().forEach(each -> owner.problems().report(each, intervalMs));
+          }
         });
   }
 

@@ -69,6 +69,10 @@ public final class LagMonitor {
   }
 
   private void judge(Lag lag, long nowMs) {
+    if (!shard.settings().standby().isPrimary()) {
+      // A standby removes what its primary has removed, and gets the offsets a moment later.
+      return;
+    }
     warnings.judge(lag, nowMs);
     Lag.Place place = lag.place();
     if (warnings.hasLost(lag) && !Holds.of(shard.image(), place.topic()).contains(place.group())) {

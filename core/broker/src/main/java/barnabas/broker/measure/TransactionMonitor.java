@@ -44,7 +44,8 @@ public final class TransactionMonitor {
   /// Polls now.
   public void poll(Consumer<TransactionReport> report) {
     Topic state = asking.image().topic(InternalTopic.TRANSACTION_STATE.topicName());
-    if (state == null) {
+    // The transactions that are open in a copy have their coordinators in the source.
+    if (state == null || asking.settings().standby().role().isCopy()) {
       report.accept(TransactionReport.NONE);
       return;
     }

@@ -35,6 +35,8 @@ final class DeadLetters {
   /// An attempt ends within this time, even if the dead-letter topic's leader is silent.
   private static final long REPORT_INTERVAL_MS = 30_000;
 
+  private static final long STANDBY_RETRY_MS = 5_000;
+
   private static final int LETTERS_MAX = 100;
   private static final int SEQUENCE_MAX = 1 << 30;
 
@@ -300,7 +302,11 @@ final class DeadLetters {
 
   private void retry(String reason) {
     releaseMemory();
-    if (++failures == QUIET_FAILURES) {
+    if (!scope.all.shard().settings().standby().isPrimary()) {
+      // The dead-letter topic refuses records until the promotion.
+      scope.after(STANDBY_RETRY_MS, this::next);
+      return;
+    } else if (++failures == QUIET_FAILURES) {
       LOG.warn(
           "{}: dead letters wait ({}), because {}",
           scope,
