@@ -92,6 +92,7 @@ final class FollowedSettings {
     if (options.copiesUsers()) {
       unlessRefused("users", () -> copyUsers(kept));
     }
+    unlessRefused("the start of Connect and SQL", new FollowedServices(source, standby)::copy);
     int known = refusals.size();
     ClusterSettings wanted = ClusterSettings.of(source, refusals::add);
     ClusterSettings present = ClusterSettings.of(standby, refusals::add);

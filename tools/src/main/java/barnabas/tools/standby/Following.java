@@ -129,6 +129,7 @@ final class Following implements AutoCloseable {
       TopicSelection selection = TopicSelection.parse(wanted.selection());
       source.requireVisible("the primary's user", name -> FollowedTopics.selects(selection, name));
       new FollowedSettings(source, site.endpoint(), options).check();
+      new FollowedServices(source, site.endpoint()).check(selection);
     } else {
       Pairing.requireSource(state, other);
     }
