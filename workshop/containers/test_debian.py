@@ -5,7 +5,8 @@ import re
 
 from engine import HOME, ROOT, Container, EngineCase, run, until
 
-UNIT = dict(re.findall(r"(?m)^(\w+)=(.*)", (ROOT / "packaging/debian/barnabas.service").read_text()))
+UNIT, COPIER = (dict(re.findall(r"(?m)^(\w+)=(.*)", (ROOT / f"packaging/debian/{name}.service").read_text()))
+                for name in ("barnabas", "barnabas-standby"))
 
 
 def system_calls(name):
@@ -51,3 +52,25 @@ class Debian(EngineCase):
         self.assertIn("Keeping the Iceberg tables", as_user("root", "dpkg --purge barnabas").stdout)
         self.assertIn(".parquet", as_user("nobody:barnabas", read).stdout)
         self.assertIn("Permission denied", as_user("nobody", read, check=False).stderr)
+
+    def test_the_copier_is_off_copies_over_tls_and_stays_stopped_when_it_is_replaced(self):
+        self.install()
+        service = self.start_service()
+        enabled = service.shell("ls /etc/systemd/system/multi-user.target.wants").stdout
+        run("podman", "exec", "--detach", "service", *"barnabas secure --dir east --host localhost --port 9093".split())
+        east = ("-b", "localhost:9093", "--command-config", "east/admin.properties")
+        until("the primary", lambda: service.exec("barnabas", "topics", "list", *east, check=False).returncode == 0)
+        service.exec("barnabas", "produce", "orders", *east, stdin="one\n")
+        # The shell expands the unit's variables as systemd does, if their values have no quotes.
+        unit = f". {COPIER['EnvironmentFile']}; %s; exec " + re.sub(r"\$\{\w+\}", r'"\g<0>"', COPIER["ExecStart"])
+        settings = "PRIMARY=localhost:9093 OPTIONS='--from-config east/admin.properties'"
+
+        unset = service.shell(unit % ":", check=False)
+        service.shell(f"(status=0; ({unit % settings}) || status=$?; echo $status >/tmp/status) &>/tmp/copier.log &")
+        until("the copy", lambda: service.exec("barnabas", "consume", "orders", check=False).stdout == "one\n")
+        service.shell(unit % settings + " --once")
+        until("the copier's end", lambda: service.shell("test -s /tmp/status", check=False).returncode == 0)
+
+        self.assertEqual([name for name in enabled.split() if "barnabas" in name], ["barnabas.service"])
+        self.assertEqual(f"{unset.returncode} {service.shell('cat /tmp/status').stdout.strip()}",
+                         COPIER["RestartPreventExitStatus"])

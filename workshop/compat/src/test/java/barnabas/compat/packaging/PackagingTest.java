@@ -36,6 +36,16 @@ class PackagingTest {
   }
 
   @Test
+  void systemdLeavesAReplacedCopierStoppedAndRestrictsItLikeTheBroker() throws IOException {
+    Path units = Checkout.ROOT.resolve("packaging/debian");
+    List<String> broker = Files.readAllLines(units.resolve("barnabas.service"));
+
+    assertThat(Files.readAllLines(units.resolve("barnabas-standby.service")))
+        .contains("Restart=on-failure", "RestartPreventExitStatus=2 3", "ProtectSystem=strict")
+        .containsAll(broker.subList(broker.indexOf("ProtectHome=yes"), broker.size()));
+  }
+
+  @Test
   void eachNamedPackageIsBuiltAndReplacesOnlyItsOwnKind() {
     String script = Path.of("src/test/resources/package-kinds.sh").toAbsolutePath().toString();
     String all = " barnabas-1-linux-any.tar.gz barnabas-2-image-any.tar barnabas_2_any.deb tree";
