@@ -4,7 +4,7 @@ import json
 import socket
 import struct
 
-from engine import ROOT, EngineCase, barnabas, compose, get, resolve, run
+from engine import ROOT, EngineCase, barnabas, compose, get, resolve, run, until
 
 FILES = ROOT / "packaging/compose"
 QUERY = "SELECT name FROM people LIMIT 1"
@@ -25,10 +25,11 @@ class ComposeCase(EngineCase):
 
 class Files(ComposeCase):
     def test_ports_are_on_loopback_unless_the_user_asks(self):
-        for file in ("one-node.yaml", "three-nodes.yaml"):
+        for file in ("one-node.yaml", "three-nodes.yaml", "standby.yaml"):
             for variables, address in (({}, "127.0.0.1"), ({"BARNABAS_BIND": "0.0.0.0"}, "0.0.0.0")):
                 services = resolve(FILES / file, **variables)["services"].values()
-                self.assertEqual({port["host_ip"] for each in services for port in each["ports"]}, {address})
+                ports = [port for each in services for port in each.get("ports", [])]
+                self.assertEqual({port["host_ip"] for port in ports}, {address})
 
 
 class OneNode(ComposeCase):
@@ -85,6 +86,24 @@ class ThreeNodes(ComposeCase):
         run("podman", "run", "--user=1234:1234", "--group-add=0", "--entrypoint=grep",
             "-v", "barnabas-cluster_tables:/var/lib/barnabas-tables:ro", "barnabas",
             "-rl", "PAR1", table["metadata"]["location"].removeprefix("file:"))
+
+
+class Standby(ComposeCase):
+    def test_west_follows_east_and_a_replaced_copier_stays_idle(self):
+        east, west = "127.0.0.1:9092", "127.0.0.1:9093"
+        copier = self.up(FILES / "standby.yaml", BARNABAS_IMAGE="barnabas-broker")["west-copier"]
+        barnabas("produce", "orders", "-b", east, stdin="one\n")
+        until("the copy", lambda: barnabas("consume", "orders", "-b", west, check=False).stdout == "one\n")
+
+        barnabas("standby", "follow", "--once", "--from", east, "-b", west)
+        until("the copier's end", lambda: "stays idle" in copier.log())
+        compose("kill", "east")
+        barnabas("standby", "promote", "--execute", "-b", west)
+        barnabas("produce", "orders", "-b", west, stdin="two\n")
+        compose("stop", "west-copier")
+
+        self.assertEqual(barnabas("consume", "orders", "-b", west).stdout, "one\ntwo\n")
+        self.assertEqual((copier.exit_code(), copier.log().count("can be promoted")), (0, 1))
 
 
 class BrokerOnly(ComposeCase):
