@@ -23,6 +23,7 @@ EVERYTHING = {
     "monitoring": {"podMonitor": True, "rules": True, "basicAuthSecret": "prometheus"}}
 BACKUP = {"url": "s3://backups/main", "keep": 7, "credentialsSecret": "bucket", "passwordSecret": "key",
           "serviceAccount": {"annotations": {"example.test/role": "backup"}}}
+STANDBY = {"from": "east-0.test:9094,east-1.test:9094", "fromSecret": "east", "secret": "west", "options": ["--exclude", "tmp-*"]}
 
 
 def render(values, check=True):
@@ -43,7 +44,7 @@ def assert_writes_a_table(pod):
 
 class Values(unittest.TestCase):
     def test_the_chart_passes_lint(self):
-        for values in ({}, EVERYTHING, {**EVERYTHING, "backup": BACKUP}):
+        for values in ({}, EVERYTHING, {**EVERYTHING, "backup": BACKUP, "standby": STANDBY}):
             run("helm", "lint", "--strict", CHART, "-f", "/dev/stdin", stdin=json.dumps(values))
 
     def test_the_brokers_get_the_store_and_its_credentials(self):
@@ -79,6 +80,14 @@ class Values(unittest.TestCase):
         self.assertNotRegex(rendered, "(runAsUser|runAsGroup|fsGroup):")
         self.assertEqual(rendered.count("runAsNonRoot: true"), 2)
 
+    def test_a_copier_runs_only_with_a_primary_and_restarts_no_node(self):
+        def nodes(values):
+            return re.findall(r"(?ms)^kind: (?:StatefulSet|ConfigMap)$.*?(?:^---|\Z)", render(values).stdout)
+
+        self.assertNotIn("copier", render({}).stdout)
+        self.assertEqual(render({"standby": None}).stdout, render({}).stdout)
+        self.assertEqual(nodes({"standby": STANDBY}), nodes({}))
+
     def test_values_that_expose_or_break_a_cluster_are_refused(self):
         for values, message in (
                 ({"external": {"enabled": True, "type": "NodePort"}}, "without authentication"),
@@ -88,6 +97,7 @@ class Values(unittest.TestCase):
                 ({"security": {"enable": True}}, "'enable' not allowed"),
                 ({"security": SECURITY, "monitoring": {"podMonitor": True}}, "needs monitoring.basicAuthSecret"),
                 ({"tables": {"enabled": True}}, "tables.warehouse: give a bucket"),
+                ({"security": SECURITY, "standby": {"from": "east:9092"}}, "needs standby.secret"),
                 ({"replicas": 1}, "at least voters"),
                 ({"tieredStorage": {"url": "/tmp/store"}}, "a volume that all pods share"),
                 (tiered_in("/stores"), "below a writable mountPath"),
@@ -125,6 +135,20 @@ class ControlPlane(KubernetesCase):
         self.assertFalse(policy["podSelector"]["matchLabels"].items() <= labels.items())
         account = self.api("GET", f"{CORE}/serviceaccounts/{pod['spec']['serviceAccountName']}")
         self.assertEqual(account["metadata"]["annotations"]["example.test/role"], "backup")
+
+    def test_a_copier_is_admitted_as_a_client_and_is_no_node(self):
+        self.helm({"security": SECURITY, "standby": STANDBY, "networkPolicy": {"clients": []}})
+        deployment = self.api("GET", f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/barnabas-copier")["spec"]
+        pod = deployment["template"]
+        pod["metadata"]["name"] = "copier"
+        until("the default account", lambda: self.call("GET", f"{CORE}/serviceaccounts/default")[0] == 200)
+
+        labels = self.api("POST", f"{CORE}/pods", pod)["metadata"]["labels"]
+
+        policy = self.api("GET", f"/apis/networking.k8s.io/v1/namespaces/{NAMESPACE}/networkpolicies/barnabas")["spec"]
+        self.assertEqual(policy["ingress"][1]["from"], [{"podSelector": {"matchLabels": labels}}])
+        self.assertFalse(policy["podSelector"]["matchLabels"].items() <= labels.items())
+        self.assertEqual((deployment["replicas"], deployment["strategy"]), (1, {"type": "Recreate"}))
 
 
 class Defaults(KubernetesCase):

@@ -61,6 +61,20 @@ backup:
   volumes: []
   volumeMounts: []
 
+# A Deployment that runs `barnabas standby follow`, if from is set. That makes this cluster a standby.
+standby:
+  # Brokers of the primary, as HOST:PORT with commas between them.
+  from: ""
+  # Secrets with the key client.properties, for the primary and for this cluster. Their keys become files in
+  # /etc/barnabas-primary and /etc/barnabas-standby, so the properties can name certificates there.
+  fromSecret: ""
+  secret: ""
+  # Further options, such as [--exclude, "tmp-*"].
+  options: []
+  # 2048 if batches have tens of megabytes.
+  memoryMiB: 512
+  podLabels: {}
+
 # The container's memory request and limit are computed from these sizes, and from those of connect, sql and tables.
 memory:
   heapMiB: 512

@@ -27,6 +27,12 @@ app.kubernetes.io/name: barnabas-backup
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
+{{/* Nor the pod of a standby's copier. */}}
+{{- define "barnabas.copierSelector" -}}
+app.kubernetes.io/name: barnabas-copier
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end -}}
+
 {{- define "barnabas.labels" -}}
 {{ include "barnabas.selector" . }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
@@ -80,7 +86,7 @@ Tables have a second process with the same heap, which answers `tables head`, `t
 {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) }}
 {{- end -}}
 
-{{/* What the pods of nodes and of backups have in common. */}}
+{{/* What the pods of nodes, backups and copiers have in common. */}}
 {{- define "barnabas.podSpec" -}}
 automountServiceAccountToken: false
 # A service named kafka would add variables such as KAFKA_PORT, which are settings.

@@ -29,6 +29,9 @@ spec:
     {{- if (.Values.backup).url }}
     {{- $clients = append $clients (dict "podSelector" (dict "matchLabels" (include "barnabas.backupSelector" . | fromYaml))) }}
     {{- end }}
+    {{- if (.Values.standby).from }}
+    {{- $clients = append $clients (dict "podSelector" (dict "matchLabels" (include "barnabas.copierSelector" . | fromYaml))) }}
+    {{- end }}
     {{- /* A rule without peers would admit everyone. */}}
     {{- with $clients }}
     - from: {{- toYaml . | nindent 8 }}
