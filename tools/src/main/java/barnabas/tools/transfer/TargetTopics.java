@@ -19,6 +19,7 @@ import barnabas.wire.CreatePartitionsResponse;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import barnabas.wire.Uuid;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +124,7 @@ public final class TargetTopics {
                 name + " was just created by a client; stop that, and delete it");
           }
           SortedMap<String, @Nullable String> changes = new TreeMap<>(differences(source, copy));
-          if (originKey.equals(StandbyState.SOURCE_TOPIC_ID)) {
+          if (isOfStandby()) {
             addChangesOfStandby(source, copy, changes);
           }
           if (!changes.isEmpty()) {
@@ -131,6 +132,10 @@ public final class TargetTopics {
           }
         });
     return topics;
+  }
+
+  private boolean isOfStandby() {
+    return originKey.equals(StandbyState.SOURCE_TOPIC_ID);
   }
 
   /// A promotion has no source to ask for the former ids.
@@ -266,6 +271,9 @@ public final class TargetTopics {
     var configs =
         new TreeMap<>(
             Map.of(TierConfigs.ENABLE, "true", "retention.ms", "-1", "retention.bytes", "-1"));
+    if (isOfStandby()) {
+      configs.put(originKey, Uuid.ZERO.toString());
+    }
     try {
       target.<CreateTopicsResponse.CreatableTopicResult>ask(
           (one, reply) -> new CopyAdmin(one).validateTopic(topic, configs, reply));

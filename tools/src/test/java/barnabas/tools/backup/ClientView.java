@@ -9,6 +9,7 @@ import barnabas.client.CommittedOffset;
 import barnabas.client.CopyAdmin;
 import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
+import barnabas.metadata.image.StandbyState;
 import barnabas.record.Record;
 import barnabas.tools.CommandResult;
 import barnabas.tools.transfer.Endpoint;
@@ -29,15 +30,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The clients' view of a cluster with the topics of [ClusterChanges], as lines to compare.
-record ClientView(TestCluster cluster) {
+public record ClientView(TestCluster cluster) {
   /// The topics with their configs, offsets and records, and the group's offsets. Changes nothing.
-  List<String> read() {
+  public List<String> read() {
     List<String> lines = new ArrayList<>();
     Endpoint endpoint = cluster.endpoint();
     for (TopicDefinition topic : topics().values()) {
       SortedMap<String, String> configs = new TreeMap<>(topic.inherited());
       configs.putAll(topic.configs());
-      configs.keySet().removeIf(key -> key.startsWith("import."));
+      configs.keySet().removeIf(key -> key.startsWith("import.") || key.startsWith("standby."));
       lines.add(topic.name() + " " + configs);
       lines.add("starts " + endpoint.startOffsets(topic.partitions()));
       lines.add("ends " + endpoint.endOffsets(topic.partitions()));
@@ -62,11 +63,14 @@ record ClientView(TestCluster cluster) {
     return TopicDefinition.of(
         cluster.endpoint(),
         cluster.endpoint().describe(),
-        topic -> !topic.internal() && !topic.name().equals("own"));
+        topic ->
+            !topic.internal()
+                && !topic.name().equals("own")
+                && !topic.name().equals(StandbyState.STAGING_TOPIC));
   }
 
   /// Commits a transaction, which readers must then see.
-  void assertCommits(Producer producer, String value) {
+  public void assertCommits(Producer producer, String value) {
     producer.begin().join();
     ClusterChanges.TOPICS.forEach(topic -> producer.send(topic, value, value).join());
     producer.commit().join();
@@ -77,7 +81,7 @@ record ClientView(TestCluster cluster) {
   }
 
   /// Sends the open dead letters again, and accepts all available jobs.
-  List<String> finishJobs(String lastJob) {
+  public List<String> finishJobs(String lastJob) {
     CommandResult resent = cluster.run("queues resend q --topic jobs --execute");
     List<String> lines = new ArrayList<>(List.of(resent.toString()));
     lines.addAll(work(lastJob, Task::accept));

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /// Seeded changes of a cluster of three nodes with the group `readers` and the queue `q`. Owned by
 /// a test.
-final class ClusterChanges {
+public final class ClusterChanges {
   static final String EVENTS = "events";
   static final String TABLE = "table";
   static final String JOBS = "jobs";
@@ -38,7 +38,7 @@ final class ClusterChanges {
   private int values;
 
   /// The changes besides ordinary traffic.
-  enum Change {
+  public enum Change {
     PURGE,
     TRIM,
     CONFIGURE,
@@ -55,7 +55,7 @@ final class ClusterChanges {
   }
 
   /// @param copy backs up and imports the cluster, just before it loses records
-  ClusterChanges(TestCluster cluster, Random random, Runnable copy) {
+  public ClusterChanges(TestCluster cluster, Random random, Runnable copy) {
     this.cluster = cluster;
     this.random = random;
     this.copy = copy;
@@ -72,7 +72,7 @@ final class ClusterChanges {
         .done();
   }
 
-  void apply(Change change) throws Exception {
+  public void apply(Change change) throws Exception {
     String topic = TOPICS.get(random.nextInt(TOPICS.size()));
     switch (change) {
       case PURGE -> cluster.purge(TABLE, anyOf("compact,delete", "delete"));
@@ -101,7 +101,7 @@ final class ClusterChanges {
   }
 
   /// Records, transactions, commits and work on the queue.
-  void traffic() {
+  public void traffic() {
     try (var client = cluster.client();
         var plain = client.producer(Map.of("compression.type", anyOf("none", "gzip")));
         var transactional = client.producer(Map.of("transactional.id", "writer"))) {

@@ -24,11 +24,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Real nodes in this process, which keep their ports when they restart. Owned by a test.
-final class TestCluster implements AutoCloseable {
+public final class TestCluster implements AutoCloseable {
   private static final long WAIT_NANOS_MAX = 60_000_000_000L;
   private static final long POLL_MS = 20;
 
-  final String address;
+  public final String address;
   private final LocalNodes nodes;
   private final Path folder;
   private final Map<String, String> settings =
@@ -54,7 +54,7 @@ final class TestCluster implements AutoCloseable {
   private final List<String> failures = new CopyOnWriteArrayList<>();
   private Endpoint endpoint;
 
-  TestCluster(Path folder, int count, Map<String, String> more) throws Exception {
+  public TestCluster(Path folder, int count, Map<String, String> more) throws Exception {
     this.folder = folder;
     nodes = LocalNodes.of(count, 0);
     address = nodes.bootstrapServers();
@@ -63,11 +63,11 @@ final class TestCluster implements AutoCloseable {
   }
 
   /// A change of the stopped nodes' files.
-  interface FileChange {
+  public interface FileChange {
     void run() throws IOException;
   }
 
-  Endpoint endpoint() {
+  public Endpoint endpoint() {
     return endpoint;
   }
 
@@ -75,7 +75,7 @@ final class TestCluster implements AutoCloseable {
     return running.firstEntry().getValue().schemaRegistryUrl();
   }
 
-  Cluster client() {
+  public Cluster client() {
     return Cluster.at(address);
   }
 
@@ -84,18 +84,18 @@ final class TestCluster implements AutoCloseable {
   }
 
   /// Runs a command whose arguments have no spaces.
-  CommandResult run(String command) {
+  public CommandResult run(String command) {
     return input("", command);
   }
 
-  CommandResult input(String text, String command) {
+  public CommandResult input(String text, String command) {
     return CommandResult.of(text, (command + " -b " + address).split(" ", -1));
   }
 
   /// Writes one batch.
   ///
   /// @param records each as `key:value`, or `key` for a tombstone
-  void produce(String topic, String... records) {
+  public void produce(String topic, String... records) {
     try (var client = client();
         var producer = client.producer()) {
       producer
@@ -114,12 +114,12 @@ final class TestCluster implements AutoCloseable {
   }
 
   /// The committed records, as `key:value`.
-  List<String> records(String topic) {
+  public List<String> records(String topic) {
     return run("consume " + topic + " --isolation-level read_committed --format %k:%s\\n").done();
   }
 
   /// Compacts a topic with one partition until its tombstones are gone, and then stops that.
-  void purge(String topic, String laterPolicy) throws Exception {
+  public void purge(String topic, String laterPolicy) throws Exception {
     produce(topic, "purged");
     compact(topic, "purged", laterPolicy);
   }
@@ -147,7 +147,7 @@ final class TestCluster implements AutoCloseable {
     settings.put(key, value);
   }
 
-  void stop(int nodeId) {
+  public void stop(int nodeId) {
     running.remove(nodeId).stopWithCluster();
   }
 
@@ -157,7 +157,7 @@ final class TestCluster implements AutoCloseable {
     running.put(nodeId, Server.start(keys, failures::add));
   }
 
-  void restart(FileChange meanwhile) throws Exception {
+  public void restart(FileChange meanwhile) throws Exception {
     close();
     meanwhile.run();
     endpoint = startAll();
@@ -165,7 +165,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /// Copies the nodes' folders for [#rollBack].
-  void copyFolders() throws Exception {
+  public void copyFolders() throws Exception {
     restart(() -> copy(folder.resolve("data"), folder.resolve("copy")));
   }
 
@@ -177,7 +177,7 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  void rollBack() throws Exception {
+  public void rollBack() throws Exception {
     restart(
         () -> {
           Files.move(
@@ -198,7 +198,7 @@ final class TestCluster implements AutoCloseable {
                             && each.inSyncReplicas().containsAll(each.replicas())));
   }
 
-  void await(String what, BooleanSupplier condition) {
+  public void await(String what, BooleanSupplier condition) {
     long beganNanos = System.nanoTime();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - beganNanos > WAIT_NANOS_MAX) {

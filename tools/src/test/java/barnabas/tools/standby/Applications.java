@@ -18,6 +18,8 @@ import barnabas.client.TopicPartition;
 import barnabas.client.Transactions;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimRandomness;
+import barnabas.tools.transfer.Endpoint;
+import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.Uuid;
 import barnabas.world.Loop;
 import java.util.List;
@@ -68,6 +70,24 @@ final class Applications {
 
   static String keyOf(String value) {
     return "key" + Math.floorMod(value.hashCode(), KEYS);
+  }
+
+  static void createTopics(Endpoint cluster) {
+    for (String topic : TOPICS) {
+      Map<String, String> configs =
+          topic.equals("table")
+              ? Map.of(
+                  "cleanup.policy",
+                  "compact",
+                  "segment.ms",
+                  "300",
+                  "min.cleanable.dirty.ratio",
+                  "0")
+              : Map.of();
+      cluster.<CreateTopicsResponse.CreatableTopicResult>ask(
+          (one, reply) ->
+              one.createTopic(topic, PARTITIONS, (short) -1, new TreeMap<>(configs), reply));
+    }
   }
 
   void startWriters() {

@@ -12,6 +12,7 @@ import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.GroupOffsets;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,16 @@ record ClusterContents(Endpoint cluster) {
     }
     List<String> input = values("input");
     assertThat(input).as("input").doesNotHaveDuplicates();
+    assertWholeTransactions(input);
+    assertThat(new HashSet<>(input)).as("no result lacks its input").containsAll(values("output"));
+    for (int index = 0; index < Applications.PARTITIONS; index++) {
+      assertThat(lastOfEachKey(new TopicPartition("table", index)))
+          .as("the table agrees with the output")
+          .isEqualTo(lastOfEachKey(new TopicPartition("output", index)));
+    }
+  }
+
+  static void assertWholeTransactions(Collection<String> input) {
     input.stream()
         .collect(Collectors.groupingBy(Applications::transactionOf))
         .forEach(
@@ -62,12 +73,6 @@ record ClusterContents(Endpoint cluster) {
                 assertThat(own)
                     .as("a whole transaction")
                     .hasSize(Applications.sizeOf(transaction)));
-    assertThat(new HashSet<>(input)).as("no result lacks its input").containsAll(values("output"));
-    for (int index = 0; index < Applications.PARTITIONS; index++) {
-      assertThat(lastOfEachKey(new TopicPartition("table", index)))
-          .as("the table agrees with the output")
-          .isEqualTo(lastOfEachKey(new TopicPartition("output", index)));
-    }
   }
 
   /// Whether the stages have processed each input, once.

@@ -10,9 +10,7 @@ import barnabas.sim.ports.SimRandomness;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
 import barnabas.tools.output.JsonValue;
-import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.KeptGroups;
-import barnabas.wire.CreateTopicsResponse;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -53,8 +51,9 @@ final class StandbyModel {
     faults = new SimulatedFaults(world, east, west);
   }
 
-  void run() {
-    createTopics();
+  /// @return the committed input that the promoted cluster has
+  List<String> runUntilPromoted() {
+    Applications.createTopics(contents(east).cluster());
     Applications atEast = applications(east, true);
     var copier = new Copiers(east, west);
     copier.runUntilPoint();
@@ -73,8 +72,11 @@ final class StandbyModel {
     // The copier was only paused, and must not disturb the new primary.
     copier.runFor(1_000);
     copier.stop();
+    return promoted;
+  }
 
-    rejoin(promoted);
+  void run() {
+    rejoin(runUntilPromoted());
     Applications atWest = applications(west, true);
     var back = new Copiers(west, east);
     back.runUntilPoint();
@@ -90,27 +92,6 @@ final class StandbyModel {
         .containsAll(acknowledged.keySet())
         .isEqualTo(new HashSet<>(contents(west).values("input")));
     settle(applications(east, false), east);
-  }
-
-  private void createTopics() {
-    Endpoint cluster = command(east).endpoint(east, "test");
-    for (String topic : Applications.TOPICS) {
-      Map<String, String> configs =
-          topic.equals("table")
-              ? Map.of(
-                  "cleanup.policy",
-                  "compact",
-                  "segment.ms",
-                  "300",
-                  "min.cleanable.dirty.ratio",
-                  "0")
-              : Map.of();
-      cluster.<CreateTopicsResponse.CreatableTopicResult>ask(
-          (one, reply) ->
-              one.createTopic(
-                  topic, Applications.PARTITIONS, (short) -1, new TreeMap<>(configs), reply));
-    }
-    cluster.close();
   }
 
   /// The old primary may run on for a while, and its clients with it.

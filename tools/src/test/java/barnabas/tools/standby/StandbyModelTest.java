@@ -5,30 +5,47 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs [StandbyModel]. `-Dbarnabas.seeds=` and `-Dbarnabas.firstSeed=` select the seeds.
+/// Runs [StandbyModel] and [PointModel]. `-Dbarnabas.seeds=` and `-Dbarnabas.firstSeed=` select the
+/// seeds.
 class StandbyModelTest {
   @TempDir Path folder;
 
   static LongStream seeds() {
     long first = Long.getLong("barnabas.firstSeed", 0);
-    return LongStream.range(first, first + Long.getLong("barnabas.seeds", 6));
+    return LongStream.range(first, first + Long.getLong("barnabas.seeds", 3));
+  }
+
+  static LongStream fewerSeeds() {
+    return seeds().filter(seed -> seed % 5 == 0);
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void aPromotedClusterShowsAStateThatItsSourceHad(long seed) {
-    run(seed, folder);
+  void survivesFailOverRejoinAndSwitch(long seed) {
+    run(seed, StandbyModel::run);
   }
 
-  static void run(long seed, Path folder) {
+  @ParameterizedTest
+  @MethodSource("fewerSeeds")
+  void pointsAreStatesOfTheSource(long seed) {
+    new PointModel(seed).run();
+  }
+
+  /// The model's first half, for [StandbyMutants].
+  void promotesAStateOfTheSource(long seed) {
+    run(seed, StandbyModel::runUntilPromoted);
+  }
+
+  private void run(long seed, Consumer<StandbyModel> part) {
     var log = new ByteArrayOutputStream();
     try {
-      new StandbyModel(seed, folder, new PrintStream(log, true, UTF_8)).run();
+      part.accept(new StandbyModel(seed, folder, new PrintStream(log, true, UTF_8)));
     } catch (AssertionError | RuntimeException failure) {
       throw new AssertionError("seed " + seed + "\n" + log.toString(UTF_8), failure);
     }

@@ -42,12 +42,11 @@ public final class DecisionPause {
     if (pause != null || !context.engine().isOpen()) {
       return false;
     }
+    List<MissingMarker> missing = new ArrayList<>();
+    addMissingMarkers(missing);
     pause =
         new Pause(
-            id,
-            context.loop().after(PAUSE_MS_MAX, this::release),
-            missingMarkers(),
-            new ArrayList<>());
+            id, context.loop().after(PAUSE_MS_MAX, this::release), missing, new ArrayList<>());
     return true;
   }
 
@@ -82,8 +81,7 @@ public final class DecisionPause {
     }
   }
 
-  private List<MissingMarker> missingMarkers() {
-    List<MissingMarker> missing = new ArrayList<>();
+  private void addMissingMarkers(List<MissingMarker> missing) {
     for (String id : markers.ids()) {
       if (context.stored().find(id) instanceof Transaction prepared
           && prepared.state().isDecided(true)) {
@@ -92,6 +90,5 @@ public final class DecisionPause {
         }
       }
     }
-    return missing;
   }
 }

@@ -85,7 +85,11 @@ final class Appender {
 
   /// Whether no batch waits, and no transaction was verified that has not ended.
   boolean isIdle() {
-    return checks.isEmpty() && held.isEmpty() && verifications.isEmpty();
+    return !hasWaitingBatches() && verifications.isEmpty();
+  }
+
+  boolean hasWaitingBatches() {
+    return !checks.isEmpty() || !held.isEmpty() || verifications.holdsAny();
   }
 
   /// Sets the settings for later batches.

@@ -221,7 +221,7 @@ public final class Leader {
 
   /// See `Partition.importBatches`.
   public void importBatches(ImportRequest request, Consumer<ImportAnswer> answer) {
-    if (!isIdle()) {
+    if (writers != null && writers.appender.hasWaitingBatches()) {
       // A batch that was admitted before the cluster was closed may yet be appended.
       answer.accept(ImportAnswer.refused(ErrorCode.LEADER_NOT_AVAILABLE));
       return;

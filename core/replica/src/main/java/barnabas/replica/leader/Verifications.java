@@ -49,6 +49,10 @@ public final class Verifications {
     return lines.isEmpty() && verifiedAt.isEmpty();
   }
 
+  boolean holdsAny() {
+    return !lines.isEmpty();
+  }
+
   /// Whether a producer has waiting batches.
   boolean holds(long producerId) {
     return !lines.isEmpty() && lines.containsKey(producerId);

@@ -324,7 +324,8 @@ public final class BlockingAdmin implements AutoCloseable {
       case POLICY_VIOLATION ->
           // Only the DeleteRecords response has no field for the broker's error message.
           words.contains(code.name())
-              ? words + "; a topic with cleanup.policy=compact alone can't be trimmed"
+              ? words
+                  + "; a topic with cleanup.policy=compact alone can't be trimmed, nor any on a standby"
               : said;
       case UNSUPPORTED_VERSION -> words + "; './barnabas cluster apis' shows what is served";
       case INCONSISTENT_GROUP_PROTOCOL ->

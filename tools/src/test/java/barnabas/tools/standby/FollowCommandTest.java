@@ -1,0 +1,224 @@
+package barnabas.tools.standby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.client.TopicPartition;
+import barnabas.client.UserAdmin;
+import barnabas.metadata.image.TierConfigs;
+import barnabas.tools.backup.TestCluster;
+import barnabas.tools.transfer.TopicDefinition;
+import barnabas.wire.ExportCredentialsResponse;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class FollowCommandTest extends StandbyFixture {
+
+  @Override
+  Map<String, String> settings(String cluster) {
+    return Map.of(
+        "authorizer.class.name",
+        "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        "super.users",
+        "User:ANONYMOUS;User:admin",
+        "remote.log.manager.task.interval.ms",
+        "50",
+        "log.segment.delete.delay.ms",
+        "0",
+        TierConfigs.URL,
+        folder.resolve(cluster + "-store").toString());
+  }
+
+  @Test
+  void topicsFollowWithTheirPartitionsConfigsAndDeletions() {
+    east.run("topics create orders --config segment.ms=600000 --config retention.holds=billing")
+        .done();
+    east.produce("gone", "a:1");
+    east.produce("again", "a:old", "b:old");
+    copyTo(west);
+
+    east.run("topics alter orders --partitions 3 --config max.message.bytes=2000").done();
+    east.run("configs delete --topic orders segment.ms").done();
+    east.run("topics delete gone again").done();
+    east.produce("again", "a:new");
+    copyTo(west);
+
+    SortedMap<String, TopicDefinition> topics =
+        TopicDefinition.of(
+            west.endpoint(), west.endpoint().describe(), each -> Site.isCopied(each.name()));
+    assertThat(topics).containsOnlyKeys("orders", "again");
+    assertThat(topics.get("orders").partitionCount()).isEqualTo(3);
+    assertThat(topics.get("orders").configs())
+        .containsEntry("max.message.bytes", "2000")
+        .containsEntry("retention.holds", "billing")
+        .doesNotContainKey("segment.ms");
+    assertThat(west.records("again")).containsExactly("a:new");
+  }
+
+  @Test
+  void theStandbyServesConsumersAndRefusesChangesOfItsLogs() {
+    east.produce("orders", "a:1");
+    copyTo(west);
+
+    assertThat(west.run("consume orders --group own").done()).containsExactly("1");
+    assertThat(
+            List.of(
+                west.input("x", "produce orders"),
+                west.run("topics create other"),
+                west.run("topics delete orders"),
+                west.run("topics alter orders --partitions 2"),
+                west.run("topics trim orders --to-latest --execute")))
+        .allSatisfy(each -> assertThat(each.code()).isOne())
+        .allSatisfy(each -> assertThat(each.err()).contains("standby"));
+    assertThat(west.run("configs set --all-brokers standby.state=x").code()).isNotZero();
+  }
+
+  @Test
+  void usersAclsAndQuotasAreEqualExceptThoseOfTheStandbysOwnUsers() {
+    for (TestCluster each : List.of(east, west)) {
+      each.input(each.address, "users add admin").done();
+    }
+    west.input("secret", "users add monitor").done();
+    west.input("secret", "users add stray").done();
+    west.run("acls add --user monitor --operation describe --cluster").done();
+    east.input("secret", "users add alice").done();
+    east.input("secret", "users add bob").done();
+    east.run("acls add --user alice --role producer --topic orders").done();
+    east.run("acls add --user bob --role producer --topic orders").done();
+    east.run("quotas set --user alice producer_byte_rate=1000").done();
+    east.run("quotas set --user bob producer_byte_rate=1000").done();
+    Map<String, ByteBuffer> own = keys(west);
+    standby(west, "follow --once --keep-users monitor").done();
+
+    east.input("changed", "users password alice").done();
+    east.run("users remove bob").done();
+    east.run("acls remove --user bob").done();
+    east.run("quotas delete --user bob producer_byte_rate").done();
+    standby(west, "follow --once --keep-users monitor").done();
+
+    assertThat(keys(west))
+        .isEqualTo(
+            Map.of(
+                "admin",
+                own.get("admin"),
+                "monitor",
+                own.get("monitor"),
+                "alice",
+                keys(east).get("alice")));
+    assertThat(west.run("acls list").out()).contains("alice", "monitor").doesNotContain("bob");
+    assertThat(west.run("quotas describe").out()).isEqualTo(east.run("quotas describe").out());
+  }
+
+  @Test
+  void offsetsFollowResetsAndDeletions() {
+    east.produce("orders", "a:1", "b:2");
+    east.run("consume orders --group kept").done();
+    east.run("consume orders --group gone").done();
+    copyTo(west);
+
+    east.run("groups reset kept --topic orders --to-offset 1 --execute").done();
+    east.run("groups delete gone").done();
+    copyTo(west);
+
+    assertThat(offsets(west, "kept")).isEqualTo(Map.of("orders-0", 1L));
+    assertThat(west.run("groups list").out()).doesNotContain("gone");
+  }
+
+  @Test
+  void theFirstCopyOfATieredTopicIncludesItsRemoteHistory() {
+    east.run(
+            "topics create history --config remote.storage.enable=true --config local.retention.bytes=0")
+        .done();
+    east.produce("history", "a:1", "b:2");
+    awaitRemoteOnly(east, 2);
+
+    copyTo(west);
+
+    awaitRemoteOnly(west, 2);
+    copyTo(west);
+    promote(west);
+    west.produce("history", "c:3");
+    assertThat(west.records("history")).containsExactly("a:1", "b:2", "c:3");
+  }
+
+  @Test
+  void aTransactionWhoseMarkerWasDeletedBeforeItWasCopiedBlocksNoConsumer() {
+    try (var client = east.client();
+        var producer = client.producer(Map.of("transactional.id", "t"))) {
+      producer.initTransactions().join();
+      producer.begin().join();
+      producer.send("orders", "a", "deleted").join();
+      copyTo(west);
+      producer.commit().join();
+    }
+    east.run("topics trim orders --to-latest --execute").done();
+    east.produce("orders", "b:kept");
+
+    copyTo(west);
+
+    assertThat(west.records("orders")).containsExactly("b:kept");
+  }
+
+  @Test
+  void aWrongPairIsRefusedBeforeAnythingChanges() throws Exception {
+    east.produce("orders", "a:1");
+    assertThat(standby(east, "follow --once").refused()).contains("must have no topics", "orders");
+    assertThat(west.run("standby follow --once --from " + west.address).misused())
+        .contains("same cluster");
+    copyTo(west);
+
+    try (var third = new TestCluster(folder.resolve("third"), 1, Map.of())) {
+      assertThat(third.run("standby follow --once --from " + west.address).refused())
+          .contains("can't follow a standby");
+      assertThat(west.run("standby follow --once --from " + third.address).refused())
+          .contains("is the standby of " + east.address);
+      east.run("acls add --user alice --role producer --topic orders").done();
+      assertThat(third.run("standby follow --once --from " + east.address).refused())
+          .contains("the primary has ACLs");
+      third.produce("own", "a:1");
+    }
+    assertThat(west.records("orders")).containsExactly("a:1");
+  }
+
+  @Test
+  void aSecondCopierStopsTheFirst() {
+    east.produce("orders", "a:1");
+    var first =
+        CompletableFuture.supplyAsync(() -> standby(west, "follow"), Thread.ofVirtual()::start);
+    west.await("a point", () -> west.run("standby promote").code() == 0);
+
+    copyTo(west);
+
+    assertThat(first.join().code()).isEqualTo(FollowCommand.SUPERSEDED);
+  }
+
+  private static void awaitRemoteOnly(TestCluster cluster, long end) {
+    var partition = new TopicPartition("history", 0);
+    long earliestLocal = -4;
+    cluster.await(
+        "the upload",
+        () ->
+            cluster
+                    .endpoint()
+                    .<SortedMap<TopicPartition, Long>>ask(
+                        (one, reply) -> one.listOffsets(Map.of(partition, earliestLocal), reply))
+                    .get(partition)
+                == end);
+  }
+
+  private static Map<String, ByteBuffer> keys(TestCluster cluster) {
+    Map<String, ByteBuffer> keys = new TreeMap<>();
+    cluster
+        .endpoint()
+        .<ExportCredentialsResponse>ask((one, reply) -> new UserAdmin(one).export(reply))
+        .credentials()
+        .forEach(each -> keys.put(each.user(), each.storedKey()));
+    return keys;
+  }
+}

@@ -1,0 +1,140 @@
+package barnabas.tools.standby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.metadata.image.StandbyState;
+import barnabas.tools.backup.TestCluster;
+import barnabas.wire.Uuid;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class RoleChangeTest extends StandbyFixture {
+
+  @Test
+  void aDrillAndADryRunChangeNothing() {
+    east.produce("orders", "a:1");
+    assertThat(west.run("standby drill").refused()).contains("not a standby");
+    copyTo(west);
+
+    assertThat(west.run("standby drill").done()).noneMatch(line -> line.startsWith("FAILED"));
+    assertThat(west.run("standby drill --max-age 1ms").out()).contains("FAILED", "older than 1ms");
+    assertThat(west.run("standby promote").out()).contains("may be lost", "nothing was changed");
+    assertThat(standby(west, "switch").out()).contains("nothing was changed");
+    assertThat(west.input("x", "produce orders").refused()).contains("standby");
+    east.produce("orders", "b:2");
+  }
+
+  @Test
+  void aPromotionNeedsNoSourceAndCanBeRepeated() {
+    east.produce("orders", "a:1");
+    copyTo(west);
+    east.close();
+
+    promote(west);
+    promote(west);
+
+    west.produce("orders", "b:2");
+    assertThat(west.records("orders")).containsExactly("a:1", "b:2");
+    assertThat(west.endpoint().describe().topics()).doesNotContainKey(StandbyState.STAGING_TOPIC);
+  }
+
+  @Test
+  void aGroupWithMembersOnTheStandbyStopsAPromotionUntilItIsNamed() {
+    east.produce("orders", "a:1");
+    copyTo(west);
+    try (var client = west.client();
+        var consumer = client.consumer(Map.of("group.id", "g"))) {
+      consumer.subscribe("orders");
+      west.await(
+          "a member",
+          () ->
+              consumer.poll(Duration.ofMillis(20)).isEmpty()
+                  && !consumer.assignment().join().isEmpty());
+      east.run("consume orders --group g").done();
+
+      assertThat(standby(west, "follow --once").err()).contains("the offsets of group g");
+      assertThat(west.run("standby promote --execute").refused()).contains("groups g have members");
+      west.run("standby promote --execute --keep-offsets g").done();
+    }
+  }
+
+  @Test
+  void aRejoinSavesTheUnsentRecordsInAFileThatProduceLoads() {
+    east.produce("orders", "a:sent");
+    east.produce("quiet", "a:sent");
+    copyTo(west);
+    east.produce("orders", "b:unsent", "tombstone");
+    east.produce("new", "c:unsent");
+    promote(west);
+    west.produce("orders", "d:later");
+    Uuid quietId = east.endpoint().describe().topic("quiet").id();
+    Path saved = folder.resolve("unsent");
+
+    assertThat(standby(west, "rejoin --execute").refused()).contains("newer primary");
+    assertThat(standby(east, "rejoin").out()).contains("2 unsent records would be saved");
+    standby(east, "rejoin --execute --save " + saved).done();
+    assertThat(east.run("standby promote --execute").refused())
+        .contains("first copy is not complete");
+    west.run("produce orders --json --file " + saved.resolve("orders.jsonl")).done();
+    copyTo(east);
+
+    assertThat(saved.toFile().list()).containsExactlyInAnyOrder("orders.jsonl", "new.jsonl");
+    assertThat(east.records("orders"))
+        .containsExactly("a:sent", "d:later", "b:unsent", "tombstone:null");
+    assertThat(east.endpoint().describe().topic("quiet").id()).isEqualTo(quietId);
+  }
+
+  @Test
+  void aMistakenPromotionIsUndone() throws IOException {
+    east.produce("orders", "a:sent");
+    copyTo(west);
+    promote(west);
+    west.produce("orders", "b:stray");
+    east.produce("orders", "c:real");
+
+    standby(west, "rejoin --undo-promotion --execute --save " + folder).done();
+    copyTo(west);
+
+    assertThat(Files.readAllLines(folder.resolve("orders.jsonl")))
+        .singleElement()
+        .asString()
+        .contains("stray");
+    assertThat(west.records("orders")).containsExactly("a:sent", "c:real");
+  }
+
+  @Test
+  void rolesSwapBackAndForthAndNoProducerIdCollides() {
+    List<String> expected = new ArrayList<>();
+    east.run("topics create orders").done();
+    copyTo(west);
+    for (int turn = 0; turn < 4; turn++) {
+      TestCluster primary = turn % 2 == 0 ? east : west;
+      TestCluster standby = turn % 2 == 0 ? west : east;
+      try (var client = primary.client();
+          var producer = client.producer(Map.of("transactional.id", "t"))) {
+        primary.produce("orders", "plain:" + turn);
+        producer.initTransactions().join();
+        producer.begin().join();
+        producer.send("orders", "committed", "" + turn).join();
+        producer.commit().join();
+        expected.addAll(List.of("plain:" + turn, "committed:" + turn));
+        if (turn == 1) {
+          producer.begin().join();
+          producer.send("orders", "open", "open").join();
+        }
+
+        standby(standby, "switch --execute").done();
+      }
+
+      assertThat(standby.records("orders")).isEqualTo(expected);
+      assertThat(primary.input("x", "produce orders").refused()).contains("standby");
+      primary.run("standby drill").done();
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package barnabas.tools.standby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.sim.ports.Mutant;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Mutation tests of the standby: without a safeguard, a model or a test must fail. `./check
+/// standby model` runs them.
+class StandbyMutants {
+  private static final int SEEDS_MAX = Integer.getInteger("barnabas.mutantSeeds", 300);
+
+  @TempDir Path folder;
+
+  /// @param firstSeed one that has revealed the mutant; later ones are tried if it no longer does
+  @ParameterizedTest
+  @CsvSource({
+    "coordinator.transaction.DecisionPause, holds, pointsAreStatesOfTheSource, 0",
+    "coordinator.transaction.DecisionPause, addMissingMarkers, pointsAreStatesOfTheSource, 0",
+    "broker.standby.PointAnswers, isDeposed, pointsAreStatesOfTheSource, 0",
+    "tools.standby.PartitionFollower, needsPoint, promotesAStateOfTheSource, 0",
+    "tools.standby.PartitionFollower, isLacking, promotesAStateOfTheSource, 0",
+    "tools.standby.FollowedGroups, commit, promotesAStateOfTheSource, 0",
+    "tools.standby.Promotion, isLater, promotesAStateOfTheSource, 0",
+    "tools.standby.Promotion, applyPoint, promotesAStateOfTheSource, 0",
+    "tools.standby.Promotion, endTransactions, promotesAStateOfTheSource, 0",
+    "broker.api.standby.StandbyGate, refuses, survivesFailOverRejoinAndSwitch, 0",
+    "tools.standby.Closing, endTransactions, survivesFailOverRejoinAndSwitch, 0"
+  })
+  void aModelRevealsAMissingSafeguard(String type, String method, String test, long firstSeed)
+      throws Exception {
+    Object tests = new Mutant(type, method).create(StandbyModelTest.class);
+    var own = tests.getClass().getDeclaredField("folder");
+    own.setAccessible(true);
+
+    long seed = firstSeed;
+    do {
+      assertThat(seed).as("the mutant is revealed").isLessThan(firstSeed + SEEDS_MAX);
+      own.set(tests, folder.resolve(Long.toString(seed)));
+    } while (!Mutant.fails(tests, test, seed++));
+    System.out.printf("%s.%s: seed %d%n", type, method, seed - 1);
+  }
+}
