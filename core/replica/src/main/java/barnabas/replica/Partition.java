@@ -205,7 +205,7 @@ public final class Partition {
   /// retry.
   public void appendMarker(Marker marker, Consumer<ErrorCode> answer) {
     switch (role()) {
-      // No record of this cluster's transactions is here, and a marker would take an offset.
+      // No transaction of this cluster is open here, and a marker would take an offset.
       case Role.Leading(Leader leader) when leader.isImporting() -> answer.accept(ErrorCode.NONE);
       case Role.Leading _ when mustWaitFor(Need.FILES) ->
           whenReady(

@@ -5,7 +5,6 @@ import barnabas.client.ConfigAdmin;
 import barnabas.client.Topology;
 import barnabas.client.UserAdmin;
 import barnabas.metadata.image.Configs;
-import barnabas.metadata.image.TierConfigs;
 import barnabas.tools.transfer.ClusterSettings;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
@@ -74,10 +73,7 @@ record SettingsRestore(
         .keySet()
         .removeIf(
             key ->
-                !keys.test(key)
-                    || key.endsWith(".throttled.rate")
-                    || TierConfigs.isClusterState(key)
-                    || Configs.isOfBackups(key));
+                !keys.test(key) || key.endsWith(".throttled.rate") || Configs.isClusterState(key));
     present.configs().forEach(config -> changes.remove(config.name()));
     if (changes.get(SQL_NODE) instanceof String node) {
       SortedMap<Integer, Topology.Broker> brokers = target.describe().brokers();

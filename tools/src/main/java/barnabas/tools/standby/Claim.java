@@ -23,10 +23,22 @@ import org.jspecify.annotations.Nullable;
 /// A command's right to change a cluster, which lasts until another command claims the cluster.
 ///
 /// @param endpoint its changes are refused with PRODUCER_FENCED after that
-record Claim(Site site, StandbyState state, Endpoint endpoint) implements AutoCloseable {
+/// @param principal the command's, as ACLs name it
+record Claim(Site site, StandbyState state, Endpoint endpoint, String principal)
+    implements AutoCloseable {
 
   static boolean isFenced(ToolFailure failure) {
     return failure.code() == ErrorCode.PRODUCER_FENCED;
+  }
+
+  /// The message of a failure that concerns one item, so that the others can go on.
+  ///
+  /// @throws ToolFailure the same one, if it is temporary or the command is fenced
+  static String lastingRefusal(ToolFailure failure) {
+    if (Endpoint.isTemporary(failure) || isFenced(failure)) {
+      throw failure;
+    }
+    return String.valueOf(failure.getMessage());
   }
 
   /// Waits until the partitions' leaders refuse all earlier writers, and have committed what those

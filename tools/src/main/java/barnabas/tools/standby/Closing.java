@@ -23,8 +23,9 @@ record Closing(Site site) {
   private static final long WAIT_MS_MAX = 60_000;
   private static final long POLL_MS = 50;
 
-  /// @throws ToolFailure if the cluster has transactions that no coordinator would end
+  /// @throws ToolFailure if the cluster has transactions that could not end
   void check() {
+    site.requireWritable();
     List<String> importing = TopicDefinition.importing(site.topics().values());
     if (!importing.isEmpty()) {
       throw new ToolFailure(
@@ -33,16 +34,23 @@ record Closing(Site site) {
     }
   }
 
+  /// @param checked the state on which the caller has decided. Any change since then is refused
   /// @return a claim in the role CLOSED
-  Claim close() {
-    StandbyState state = site.state();
+  Claim close(StandbyState checked, StandbyState.Source source) {
+    StandbyState state = checked;
+    if (state.isPrimary()) {
+      // An interrupted promotion may have left its point, which must never be applied again.
+      try (Claim present = site.join(state)) {
+        Staging.delete(present);
+      }
+    }
     if (!state.role().isCopy()) {
-      try (Claim closing = site.claim(state, Role.CLOSING, state.source())) {
+      try (Claim closing = site.claim(state, Role.CLOSING, source)) {
         endTransactions(closing);
         state = closing.state();
       }
     }
-    Claim closed = site.claim(state, Role.CLOSED, state.source());
+    Claim closed = site.claim(state, Role.CLOSED, source);
     try {
       closed.fence(site.topics().values());
       return closed;

@@ -7,10 +7,11 @@ import barnabas.client.CopyAdmin;
 import barnabas.client.StandbyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.metadata.image.StandbyState;
-import barnabas.metadata.image.StandbyState.Order;
 import barnabas.metadata.schema.StagedBatches;
 import barnabas.metadata.schema.StagedPoint;
+import barnabas.record.RecordBatch;
 import barnabas.tools.standby.PartitionFollower.Mode;
+import barnabas.tools.standby.PartitionFollower.Policy;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
 import barnabas.wire.ErrorCode;
@@ -28,7 +29,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Copies the source to the standby in rounds (ADR 46). Owned by the command's thread.
 ///
@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
 /// then applies what was staged. Whenever the round is interrupted, the last stored point and the
 /// direct appends since then are a state that can be promoted.
 final class Copier {
+
+  /// The remedy for all differences between the source and its copy.
+  static final String REJOIN =
+      "'./barnabas standby rejoin' saves the records that only the standby has";
 
   private static final long SURPLUS_BYTES_MAX = 32 << 20;
 
@@ -46,15 +50,16 @@ final class Copier {
   private final FollowedTopics topics;
   private final FollowedGroups groups = new FollowedGroups();
   private final FollowedSettings settings;
+  private final EpochEnds epochs;
   private final Map<TopicPartition, Integer> replacedBeforeEpochs = new HashMap<>();
   private Staging staging;
-  private @Nullable StagedPoint lastPoint;
+  private boolean hasPoint;
 
   /// The offset in [#staging] of the next point's first entry.
   private long firstOffset;
 
   private SortedMap<String, String> refusedGroups = new TreeMap<>();
-  private long incarnations;
+  private List<Long> incarnations = List.of();
   private boolean hasCopiedSettings;
 
   /// Whether a fetch of the last round has failed. Staging more would then only fill the disk.
@@ -71,25 +76,55 @@ final class Copier {
   }
 
   /// Finishes the work of the previous copier.
-  Copier(Endpoint source, Claim claim, CopierOptions options) {
+  Copier(Endpoint source, Claim claim) {
+    var options = CopierOptions.parse(claim.state().source().options());
     this.source = source;
     this.claim = claim;
     this.standby = claim.endpoint();
     this.direct = new Appends(standby);
     this.staging = Staging.open(claim);
     this.topics = new FollowedTopics(source, claim, options.replicationFactor, this::append);
-    this.settings = new FollowedSettings(source, standby, options);
+    this.settings = new FollowedSettings(source, standby, options, claim.principal());
+    this.epochs = new EpochEnds(source);
     if (staging.lastPoint() instanceof Staging.Stored stored) {
-      if (replay(stored).preview().incomplete().isEmpty()) {
-        replay(stored).apply(Set.of());
-        lastPoint = stored.point();
-      } else {
-        claim.site().notes().add("the standby has lost records, so it needs a new first point");
-        Staging.delete(claim);
-        staging = Staging.open(claim);
-      }
+      resume(stored);
     }
     firstOffset = staging.nextOffset();
+  }
+
+  private void resume(Staging.Stored stored) {
+    var replay = new PointReplay(staging, stored, List.copyOf(topics.copies()));
+    PointReplay.Preview preview = replay.preview(standby);
+    if (!preview.incomplete().isEmpty()) {
+      // A deposed leader may have answered.
+      claim.fence(topics.copies());
+      preview = replay.preview(standby);
+    }
+    if (preview.missingTopics() > 0) {
+      throw new ToolFailure(ErrorCode.UNKNOWN_TOPIC_ID, preview.fault());
+    } else if (!preview.incomplete().isEmpty()) {
+      claim.site().notes().add(preview.fault() + ", so it needs a new first point");
+      Staging.delete(claim);
+      staging = Staging.open(claim);
+      return;
+    }
+    apply(stored);
+    if (staging.nextOffset() > stored.offset() + 1) {
+      // Storing the point again lets the topic drop what an interrupted round has staged.
+      StagedPoint again = stored.point().withFirstOffset(staging.nextOffset());
+      preview.groups().stream()
+          .filter(each -> refusedGroups.containsKey(each.groupId()))
+          .forEach(staging::add);
+      staging.store(again, RecordBatch.NONE);
+    }
+  }
+
+  private void apply(Staging.Stored stored) {
+    PointReplay.Result result =
+        new PointReplay(staging, stored, List.copyOf(topics.copies())).apply(claim, Set.of());
+    topics.applied(stored.point(), result.topics());
+    refusedGroups = result.refusedGroups();
+    hasPoint = true;
   }
 
   static TakeStandbyPointResponse takePoint(Endpoint source) {
@@ -101,9 +136,7 @@ final class Copier {
     List<String> all = new ArrayList<>(settings.refusals());
     refusedGroups.forEach(
         (group, reason) -> all.add("not copied: the offsets of group " + group + "; " + reason));
-    if (!topics.failure().isEmpty()) {
-      all.add(topics.failure());
-    }
+    all.addAll(topics.warnings());
     return all;
   }
 
@@ -131,17 +164,12 @@ final class Copier {
       settings.copy(point.metadataIndex());
       hasCopiedSettings = true;
     }
-    List<PointTopic> selected =
-        point.topics().stream().filter(each -> topics.selects(each.name())).toList();
-    topics.update(selected);
+    topics.update(point);
     List<String> obstacles = new ArrayList<>();
     List<PartitionFollower> followers = aim(point, obstacles);
+    epochs.follow(followers);
     copy(followers, obstacles);
     noteDivergence(followers, obstacles);
-    // A source that was rolled back lacks topics too, but then other topics diverge.
-    if (followers.stream().noneMatch(each -> each.divergence() != null) && !hasFailed) {
-      topics.deleteAllBut(selected);
-    }
     if (obstacles.isEmpty() && !followers.stream().allMatch(Copier::isAtPoint)) {
       obstacles.add("compaction, retention or an election at the source has overtaken the copy");
     }
@@ -177,7 +205,7 @@ final class Copier {
       }
       for (int index = 0; index < Math.min(own.size(), topic.partitions().size()); index++) {
         PartitionFollower follower = own.get(index);
-        follower.aim(topic.partitions().get(index), point.incarnations() != incarnations);
+        follower.aim(topic.partitions().get(index), !point.incarnations().equals(incarnations));
         all.add(follower);
         if (!follower.hasGoal()) {
           leaderless.add(follower.partition);
@@ -196,10 +224,10 @@ final class Copier {
         obstacles.isEmpty()
             && !hasFailed
             && followers.stream().allMatch(each -> each.divergence() == null);
-    Mode mode = lastPoint == null ? Mode.DIRECT : mayStorePoint ? Mode.STAGED : Mode.UNSTAGED_ONLY;
+    Mode mode = !hasPoint ? Mode.DIRECT : mayStorePoint ? Mode.STAGED : Mode.UNSTAGED_ONLY;
     Map<Boolean, List<PartitionFollower>> ofSchemas =
         followers.stream()
-            .collect(Collectors.partitioningBy(each -> each.order() == Order.SCHEMAS));
+            .collect(Collectors.partitioningBy(each -> each.policy == Policy.SCHEMAS));
     List<PartitionFollower> schemas = requireNonNull(ofSchemas.get(true));
     String failure = copy(schemas, mode);
     if (failure.isEmpty() && !lacksSchemas(schemas)) {
@@ -218,10 +246,7 @@ final class Copier {
 
   /// @return why the source has stopped sending; empty if it has not
   private String copy(List<PartitionFollower> followers, Mode mode) {
-    for (PartitionFollower each : followers) {
-      // The groups' offsets go to the copier's memory.
-      each.begin(each.partition.topic().equals(FollowedGroups.TOPIC) ? Mode.DIRECT : mode);
-    }
+    followers.forEach(each -> each.begin(mode, epochs));
     var fetches = new FetchLoop(source);
     List<PartitionFollower> wanting = new ArrayList<>(followers);
     long surplusBytes = 0;
@@ -267,57 +292,58 @@ final class Copier {
     }
   }
 
-  /// A topic that a point covers is never copied again unasked: the standby may have the only copy
-  /// of its last records.
   private void noteDivergence(List<PartitionFollower> followers, List<String> obstacles) {
     for (PartitionFollower each : followers) {
-      if (!(each.divergence() instanceof String reason)) {
-        continue;
-      }
-      String text = "the source's %s differs from its copy: %s".formatted(each.partition, reason);
-      if (each.hasAdvanced()) {
+      if (each.divergence() instanceof String reason) {
+        String topic = each.partition.topic();
         // Perhaps only staged batches differ, which a new copier discards.
-        throw new ToolFailure(ErrorCode.OFFSET_NOT_AVAILABLE, text);
-      } else if (lastPoint == null) {
-        topics.delete(
-            topics.copies().stream().filter(t -> t.topicId().equals(each.copyId)).toList());
-        throw new ToolFailure(ErrorCode.OFFSET_NOT_AVAILABLE, text + "; it is copied again");
+        if (each.hasAdvanced() || topics.handleDivergence(topic, reason)) {
+          throw new ToolFailure(
+              ErrorCode.OFFSET_NOT_AVAILABLE, topic + " has changed at the source: " + reason);
+        }
+        obstacles.addFirst(
+            "the source's %s differs from its copy: %s; %s".formatted(topic, reason, REJOIN));
       }
-      obstacles.addFirst(
-          text + "; './barnabas standby rejoin' saves the records that only the standby has");
     }
   }
 
   private void store(
       TakeStandbyPointResponse point, List<PartitionFollower> followers, long timeMs) {
     List<PartitionFollower> copied =
-        followers.stream().filter(each -> !each.copyId.isZero()).toList();
+        followers.stream().filter(each -> each.policy != Policy.IN_MEMORY).toList();
     copied.forEach(PartitionFollower::finishPoint);
     groups.commit(point.commits());
+    groups.refreshNext();
     refreshGroups(point, copied);
-    groups.changes(new GroupPositions(source, topics)).forEach(staging::add);
-    Map<Uuid, List<Long>> ends = new LinkedHashMap<>();
-    copied.forEach(
-        each ->
-            ends.computeIfAbsent(each.copyId, _ -> new ArrayList<>()).add(each.goal().endOffset()));
+    groups.changes(new GroupPositions(epochs, topics)).forEach(staging::add);
+    Map<Uuid, StagedPoint.CoveredTopic> covered = new LinkedHashMap<>();
+    for (PartitionFollower each : copied) {
+      var topic =
+          covered.computeIfAbsent(
+              each.copyId,
+              id -> new StagedPoint.CoveredTopic(id, new ArrayList<>(), new ArrayList<>()));
+      topic.endOffsets().add(each.goal().endOffset());
+      topic.leaderEpochs().add(each.goal().leaderEpoch());
+    }
     var next =
         new StagedPoint(
             timeMs,
             firstOffset,
-            ends.entrySet().stream()
-                .map(each -> new StagedPoint.CoveredTopic(each.getKey(), each.getValue()))
-                .toList(),
-            decidedCommits(point.commits()));
+            List.copyOf(covered.values()),
+            decidedCommits(point.commits()),
+            point.incarnations(),
+            topics.deletions(),
+            topics.creations());
     Staging.Stored stored = staging.store(next, point.nextProducerId());
-    lastPoint = next;
     firstOffset = staging.nextOffset();
-    refusedGroups = replay(stored).apply(Set.of());
+    apply(stored);
     groups.applied(refusedGroups.keySet());
   }
 
   /// The offsets in a partition are staged again if it is new here, or has had an unclean election.
   private void refreshGroups(TakeStandbyPointResponse point, List<PartitionFollower> copied) {
     Set<String> names = new HashSet<>();
+    topics.creations().forEach(each -> names.add(each.name()));
     Map<TopicPartition, Integer> before = new HashMap<>(replacedBeforeEpochs);
     replacedBeforeEpochs.clear();
     for (PartitionFollower each : copied) {
@@ -348,9 +374,5 @@ final class Copier {
       }
     }
     return decided;
-  }
-
-  private PointReplay replay(Staging.Stored stored) {
-    return new PointReplay(standby, staging, stored, PointReplay.byId(topics.copies()));
   }
 }

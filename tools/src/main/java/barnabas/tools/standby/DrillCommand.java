@@ -5,8 +5,6 @@ import static java.util.Objects.requireNonNull;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
-import barnabas.client.Topology;
-import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.tools.connection.ConnectionOptions;
@@ -16,7 +14,6 @@ import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.DescribeProducersResponse;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -59,10 +56,10 @@ final class DrillCommand implements Callable<Integer> {
     long ageMsMax = Times.spanMs("--max-age", maxAge);
     try (Site site = Site.of(connecting, "", Site.newHolder(), new Notes(terminal, "standby"))) {
       StandbyState state = site.state();
-      if (!state.role().mayBecome(Role.PROMOTING)) {
+      if (!PromotionPlan.isStandby(state)) {
         throw new ToolFailure(PromotionPlan.whyNoStandby(state));
       }
-      if (check("all partitions accept appends", () -> requireWritable(site))) {
+      if (check("all partitions accept appends", site::requireWritable)) {
         check("the last point is whole and recent", () -> requirePoint(site, ageMsMax));
       }
       check("this user may promote", () -> requirePermissions(site));
@@ -91,32 +88,6 @@ final class DrillCommand implements Callable<Integer> {
     }
   }
 
-  private static void requireWritable(Site site) {
-    Topology cluster = site.endpoint().describe();
-    SortedMap<String, String> minimums =
-        site.endpoint()
-            .ask(
-                (one, reply) ->
-                    one.configs().ofTopics(cluster.topics().keySet(), MinIsr.KEY, reply));
-    List<TopicPartition> lacking = new ArrayList<>();
-    for (Topology.Topic topic : cluster.topics().values()) {
-      int minimum = Integer.parseInt(minimums.getOrDefault(topic.name(), "1").strip());
-      for (int index = 0; index < topic.partitions().size(); index++) {
-        var partition = topic.partitions().get(index);
-        if (partition.leaderId() < 0
-            || partition.inSyncReplicas().size()
-                < MinIsr.effective(minimum, partition.replicas().size())) {
-          lacking.add(new TopicPartition(topic.name(), index));
-        }
-      }
-    }
-    if (!lacking.isEmpty()) {
-      throw new ToolFailure(
-          "%s lack a leader or replicas in sync; './barnabas cluster' says what to do"
-              .formatted(Notes.list(lacking)));
-    }
-  }
-
   private void requirePoint(Site site, long ageMsMax) {
     PromotionPlan plan = PromotionPlan.of(site);
     require(String.join("; ", plan.obstacles(kept, false)));
@@ -132,7 +103,6 @@ final class DrillCommand implements Callable<Integer> {
     StandbyState state = site.state();
     site.store(state.next(Role.PROMOTING, site.holder(), state.source()), true);
     SortedMap<String, TopicDefinition> topics = site.topics();
-    site.endpoint().requireVisible("this user", Site::isCopied);
     site.endpoint()
         .<SortedMap<TopicPartition, List<DescribeProducersResponse.ProducerState>>>ask(
             (one, reply) ->
@@ -145,7 +115,7 @@ final class DrillCommand implements Callable<Integer> {
               (one, reply) -> one.validating().configs().alterTopics(unchanged, reply));
     }
     // Empty appends in the copier's epoch change nothing, and fence nobody.
-    try (var same = new Claim(site, state, site.connect().apply(state.clientId()))) {
+    try (var same = site.join(state)) {
       same.fence(topics.values());
     }
   }

@@ -77,13 +77,17 @@ record Fingerprint(
   /// so a batch that lacks records contradicts nothing.
   boolean contradicts(Fingerprint other) {
     boolean overlaps = baseOffset < other.nextOffset && other.baseOffset < nextOffset;
-    return overlaps
-        && isWhole
+    return overlaps && isWhole && other.isWhole && !matches(other);
+  }
+
+  /// Whether both are certainly the same batch.
+  boolean matches(Fingerprint other) {
+    return isWhole
         && other.isWhole
-        && (baseOffset != other.baseOffset
-            || nextOffset != other.nextOffset
-            || timestampMs != other.timestampMs
-            || producerId != other.producerId
-            || (crc != other.crc && crc >= 0 && other.crc >= 0));
+        && baseOffset == other.baseOffset
+        && nextOffset == other.nextOffset
+        && timestampMs == other.timestampMs
+        && producerId == other.producerId
+        && (crc == other.crc || crc < 0 || other.crc < 0);
   }
 }

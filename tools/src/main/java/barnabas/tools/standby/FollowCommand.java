@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
     name = "follow",
     description = {
       "Makes an empty cluster a standby, and copies the primary to it until it is stopped.",
-      "It outlasts failures of both clusters, and waits while this cluster is the primary."
+      "It outlasts failures of both clusters, and waits while this cluster is the primary.",
+      "Without options that select topics, or without the others, it keeps those of the last copier."
     },
     footer = {
       "  ./barnabas standby follow --from east:9092 -b west:9092",
@@ -47,16 +48,12 @@ final class FollowCommand implements Callable<Integer> {
   public Integer call() {
     var notes = new Notes(terminal, "standby");
     String holder = Following.HOLDER_PREFIX + Site.newHolder();
-    var wanted = new StandbyState.Source("", from.address, selection.text());
+    var wanted = new StandbyState.Source("", from.address, selection.text(), options.text());
     try (Site site = Site.of(connecting, "", holder, notes);
         Site source = awaitSource(site);
         var following =
             new Following(
-                site,
-                source.endpoint(),
-                wanted,
-                options,
-                line -> terminal.message("standby: " + line))) {
+                site, source.endpoint(), wanted, line -> terminal.message("standby: " + line))) {
       if (once) {
         following.awaitPoint();
         terminal.println("a point is stored");

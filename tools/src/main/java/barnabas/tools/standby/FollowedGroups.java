@@ -10,6 +10,7 @@ import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.schema.StagedGroup;
 import barnabas.record.RecordBatches;
+import barnabas.tools.standby.PartitionFollower.Policy;
 import barnabas.tools.transfer.OffsetEvents;
 import barnabas.tools.transfer.QueueState;
 import barnabas.wire.TakeStandbyPointResponse.PointCommit;
@@ -37,11 +38,14 @@ final class FollowedGroups {
 
   static final String TOPIC = InternalTopic.CONSUMER_OFFSETS.topicName();
 
+  private static final int REFRESH_TURNS = 50;
+
   private final List<PartitionFollower> followers = new ArrayList<>();
   private final List<OffsetEvents> logs = new ArrayList<>();
   private final Map<String, Group> groups = new HashMap<>();
   private final SortedSet<String> changed = new TreeSet<>();
   private Uuid topicId = Uuid.ZERO;
+  private int turn;
 
   /// The last event of an offset.
   ///
@@ -54,6 +58,9 @@ final class FollowedGroups {
     final Map<PartitionId, QueueState> queues = new LinkedHashMap<>();
     final Set<TopicPartition> changedOffsets = new HashSet<>();
     final Set<PartitionId> changedQueues = new HashSet<>();
+
+    /// Until then, the standby may have offsets of this group that the source lacks.
+    boolean wasApplied;
 
     Group(OffsetEvents log) {
       this.log = log;
@@ -76,7 +83,8 @@ final class FollowedGroups {
           new PartitionFollower(
               new TopicPartition(TOPIC, followers.size()),
               topicId,
-              new PartitionFollower.Copy(Uuid.ZERO, 0, 0, null),
+              Policy.IN_MEMORY,
+              PartitionFollower.Copy.empty(Uuid.ZERO),
               (_, batches, _) ->
                   RecordBatches.in(batches.records()).forEach(each -> apply(log, log.add(each)))));
     }
@@ -109,6 +117,20 @@ final class FollowedGroups {
         });
   }
 
+  /// Has a share of the groups staged again, in turn. That repairs offsets which a client has
+  /// changed on the standby, or shows that a group has members there.
+  void refreshNext() {
+    turn = (turn + 1) % REFRESH_TURNS;
+    groups.forEach(
+        (id, group) -> {
+          if (Math.floorMod(id.hashCode(), REFRESH_TURNS) == turn) {
+            group.changedOffsets.addAll(group.offsets.keySet());
+            group.changedQueues.addAll(group.queues.keySet());
+            changed.add(id);
+          }
+        });
+  }
+
   /// The changes since the last [#applied].
   List<StagedGroup> changes(GroupPositions positions) {
     List<StagedGroup> all = new ArrayList<>();
@@ -129,7 +151,7 @@ final class FollowedGroups {
             }
           });
       if (replaces || !offsets.isEmpty()) {
-        all.add(new StagedGroup(id, replaces, offsets));
+        all.add(new StagedGroup(id, replaces || !group.wasApplied, offsets));
       }
     }
     return all;
@@ -141,6 +163,7 @@ final class FollowedGroups {
       if (!refused.contains(id)) {
         changed.remove(id);
         Group group = requireNonNull(groups.get(id));
+        group.wasApplied = true;
         group.changedOffsets.clear();
         group.changedQueues.clear();
         long settled = group.log.firstOpenPosition();

@@ -10,6 +10,7 @@ import barnabas.client.ConfigAdmin;
 import barnabas.client.UserAdmin;
 import barnabas.tools.transfer.ClusterSettings;
 import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.Notes;
 import barnabas.wire.CreateAclsRequest.AclCreation;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
 import barnabas.wire.ErrorCode;
@@ -22,9 +23,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -32,8 +33,9 @@ import java.util.stream.Stream;
 /// Keeps the standby's users, ACLs, quotas and configs of groups equal to the source's. Owned by
 /// the copier's thread.
 ///
-/// The standby's own users keep their credentials and ACLs: its super users, which include its
-/// nodes, the copier's user, and those that the operator names.
+/// The standby's own users are left alone: its super users, which include its nodes, the copier's
+/// user, and those that the operator names. Their credentials and ACLs are neither deleted nor
+/// copied, since a copied password that is never updated would outlast its revocation.
 final class FollowedSettings {
 
   private static final long INTERVAL_MS_MIN = 5_000;
@@ -46,11 +48,13 @@ final class FollowedSettings {
   private final Endpoint source;
   private final Endpoint standby;
   private final CopierOptions options;
+  private final String principal;
   private final List<String> refusals = new ArrayList<>();
   private long metadataIndex = -1;
   private long copiedMs;
 
-  FollowedSettings(Endpoint source, Endpoint standby, CopierOptions options) {
+  FollowedSettings(Endpoint source, Endpoint standby, CopierOptions options, String principal) {
+    this.principal = principal;
     this.source = source;
     this.standby = standby;
     this.options = options;
@@ -61,23 +65,42 @@ final class FollowedSettings {
     return refusals;
   }
 
-  /// @throws ToolFailure if the settings can't be read, or the standby would not enforce the ACLs
+  /// Checks a cluster before it becomes a standby.
+  ///
+  /// @throws ToolFailure if settings can't be read or enforced, or the copy would delete some
   void check() {
     Consumer<String> denied =
         message -> {
           throw new ToolFailure(message);
         };
-    ClusterSettings.of(standby, denied);
-    if (!ClusterSettings.of(source, denied).acls().isEmpty()) {
-      try {
-        standby.<List<AclCreation>>ask((one, reply) -> new AclAdmin(one).list(reply));
-      } catch (ToolFailure e) {
-        throw new ToolFailure(e.code(), "the primary has ACLs, but here " + e.getMessage());
-      }
+    Set<String> kept = keptPrincipals();
+    ClusterSettings present = without(kept, ClusterSettings.of(standby, denied));
+    ClusterSettings wanted = ClusterSettings.of(source, denied);
+    if (!wanted.acls().isEmpty()) {
+      unlessRefused(
+          "the primary has ACLs",
+          () -> standby.<List<AclCreation>>ask((one, reply) -> new AclAdmin(one).list(reply)));
     }
-    if (options.copiesUsers()) {
-      unlessRefused("users, which --no-users leaves out", () -> credentials(source));
-      refusals.forEach(denied);
+    SortedSet<String> own = new TreeSet<>();
+    present.without(wanted).acls().forEach(acl -> own.add(acl.principal()));
+    if (!options.skipsUsers) {
+      unlessRefused(
+          "passwords, which --no-users leaves out",
+          () -> {
+            Set<String> users =
+                credentials(source, kept).stream()
+                    .map(ExportedCredential::user)
+                    .collect(Collectors.toSet());
+            credentials(standby, kept).stream()
+                .filter(each -> !users.contains(each.user()))
+                .forEach(each -> own.add("User:" + each.user()));
+          });
+    }
+    refusals.forEach(denied);
+    if (!own.isEmpty()) {
+      denied.accept(
+          "this cluster has passwords or ACLs of %s that the primary lacks; delete them, or give --keep-user"
+              .formatted(Notes.list(own)));
     }
   }
 
@@ -89,34 +112,33 @@ final class FollowedSettings {
   void copy(long sourceMetadataIndex) {
     refusals.clear();
     Set<String> kept = keptPrincipals();
-    if (options.copiesUsers()) {
+    if (!options.skipsUsers) {
       unlessRefused("users", () -> copyUsers(kept));
     }
     unlessRefused("the start of Connect and SQL", new FollowedServices(source, standby)::copy);
     int known = refusals.size();
-    ClusterSettings wanted = ClusterSettings.of(source, refusals::add);
-    ClusterSettings present = ClusterSettings.of(standby, refusals::add);
+    ClusterSettings wanted = without(kept, ClusterSettings.of(source, refusals::add));
+    ClusterSettings present = without(kept, ClusterSettings.of(standby, refusals::add));
     // Settings that can't be read are not deleted ones.
     if (refusals.size() == known) {
       ClusterSettings.Refusals refused = (message, _) -> refusals.add(message);
-      ClusterSettings stale = present.without(wanted).withoutKeysOf(wanted);
       wanted.without(present).addTo(standby, refused);
-      new ClusterSettings(
-              stale.acls().stream().filter(acl -> !kept.contains(acl.principal())).toList(),
-              stale.quotas(),
-              stale.groupConfigs())
-          .removeFrom(standby, refused);
+      present.without(wanted).withoutKeysOf(wanted).removeFrom(standby, refused);
     }
     metadataIndex = sourceMetadataIndex;
     copiedMs = source.monotonicMs();
   }
 
+  private static ClusterSettings without(Set<String> principals, ClusterSettings all) {
+    return new ClusterSettings(
+        all.acls().stream().filter(acl -> !principals.contains(acl.principal())).toList(),
+        all.quotas(),
+        all.groupConfigs());
+  }
+
   private Set<String> keptPrincipals() {
-    Set<String> kept = new TreeSet<>();
-    options.keptUsers().forEach(name -> kept.add(name.contains(":") ? name : "User:" + name));
-    if (standby.userName() instanceof String own) {
-      kept.add("User:" + own);
-    }
+    Set<String> kept = options.keptPrincipals();
+    kept.add(principal);
     var broker = ConfigAdmin.Resource.broker(standby.describe().brokers().firstKey());
     DescribeConfigsResult configs =
         standby.ask((one, reply) -> one.configs().describe(broker, reply));
@@ -129,16 +151,12 @@ final class FollowedSettings {
   }
 
   private void copyUsers(Set<String> kept) {
-    List<ExportedCredential> wanted = credentials(source);
-    List<ExportedCredential> present = credentials(standby);
-    Set<String> presentUsers =
-        present.stream().map(ExportedCredential::user).collect(Collectors.toSet());
-    Predicate<ExportedCredential> isKept =
-        each -> kept.contains("User:" + each.user()) && presentUsers.contains(each.user());
+    List<ExportedCredential> wanted = credentials(source, kept);
+    List<ExportedCredential> present = credentials(standby, kept);
     Set<ExportedCredential> equal = new HashSet<>(present);
     List<List<ImportedCredential>> parts =
         wanted.stream()
-            .filter(each -> !equal.contains(each) && !isKept.test(each))
+            .filter(each -> !equal.contains(each))
             .map(
                 each ->
                     new ImportedCredential(
@@ -159,7 +177,7 @@ final class FollowedSettings {
             .map(each -> List.of(each.user(), each.mechanism()))
             .collect(Collectors.toSet());
     for (ExportedCredential each : present) {
-      if (!keys.contains(List.of(each.user(), each.mechanism())) && !isKept.test(each)) {
+      if (!keys.contains(List.of(each.user(), each.mechanism()))) {
         var credential =
             new UserAdmin.Credential(
                 each.user(), requireNonNull(Scram.of(each.mechanism())), each.iterations());
@@ -172,20 +190,20 @@ final class FollowedSettings {
     }
   }
 
-  private static List<ExportedCredential> credentials(Endpoint cluster) {
+  private static List<ExportedCredential> credentials(Endpoint cluster, Set<String> kept) {
     return cluster
         .<ExportCredentialsResponse>ask((one, reply) -> new UserAdmin(one).export(reply))
-        .credentials();
+        .credentials()
+        .stream()
+        .filter(each -> !kept.contains("User:" + each.user()))
+        .toList();
   }
 
   private void unlessRefused(String what, Runnable copy) {
     try {
       copy.run();
     } catch (ToolFailure refused) {
-      if (Endpoint.isTemporary(refused) || Claim.isFenced(refused)) {
-        throw refused;
-      }
-      refusals.add("not copied: " + what + "; " + refused.getMessage());
+      refusals.add("not copied: " + what + "; " + Claim.lastingRefusal(refused));
     }
   }
 }

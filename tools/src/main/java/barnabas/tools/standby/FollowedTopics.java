@@ -6,26 +6,37 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.schema.StagedPoint;
+import barnabas.metadata.schema.StagedPoint.CoveredTopic;
+import barnabas.metadata.schema.StagedPoint.CreatedConfig;
+import barnabas.metadata.schema.StagedPoint.CreatedTopic;
+import barnabas.tools.standby.PartitionFollower.Policy;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TargetTopics;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.tools.transfer.TopicSelection;
+import barnabas.wire.TakeStandbyPointResponse;
 import barnabas.wire.TakeStandbyPointResponse.PointTopic;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the standby's topics, their partition counts and their configs like the source's, and has
 /// a follower for each partition. Owned by the copier's thread.
+///
+/// A new topic is created at once. A deletion can't be taken back, so it is a part of a point. So
+/// is the creation of a topic that takes a deleted one's name, and all its records are staged.
 final class FollowedTopics {
 
   /// Repairs configs that somebody has changed on the standby.
@@ -36,25 +47,35 @@ final class FollowedTopics {
   private final Endpoint source;
   private final Claim claim;
   private final TopicSelection selection;
-  private final TargetTopics target;
+  private final int replicationFactor;
   private final PartitionFollower.Sink sink;
 
   /// All topics of the standby, by name.
   private final SortedMap<String, TopicDefinition> copies;
 
   private final Map<Uuid, Followed> bySourceId = new HashMap<>();
+
+  /// The source's brokers when it last had the topic that a copy follows, by the copy's id.
+  private final Map<Uuid, List<Long>> lastSeenWith = new HashMap<>();
+
+  private final Map<String, PointTopic> selected = new TreeMap<>();
+  private Map<Uuid, CoveredTopic> covered = Map.of();
+  private boolean hasPoint;
+  private List<Long> incarnations = List.of();
   private long refreshedMs;
-  private long failedMs;
+  private long attemptedMs;
   private String failure = "";
 
-  private record Followed(int configsHash, List<PartitionFollower> partitions) {}
+  /// @param successor its definition, while it waits for the deletion of a topic of its name
+  private record Followed(
+      int configsHash, List<PartitionFollower> partitions, @Nullable TopicDefinition successor) {}
 
   FollowedTopics(Endpoint source, Claim claim, int replicationFactor, PartitionFollower.Sink sink) {
     this.source = source;
     this.claim = claim;
     this.sink = sink;
     this.selection = TopicSelection.parse(claim.state().source().selection());
-    this.target = TargetTopics.ofStandby(claim.endpoint(), claim.site().notes(), replicationFactor);
+    this.replicationFactor = replicationFactor;
     this.copies = claim.site().topics();
     this.refreshedMs = source.monotonicMs();
   }
@@ -76,27 +97,57 @@ final class FollowedTopics {
     return copies.values();
   }
 
-  /// Why the last change of a topic was refused; empty if it was not.
-  String failure() {
-    return failure;
+  /// Notes a point that was applied.
+  ///
+  /// @param after the standby's topics
+  void applied(StagedPoint point, Collection<TopicDefinition> after) {
+    copies.clear();
+    after.forEach(each -> copies.put(each.name(), each));
+    bySourceId.values().removeIf(each -> each.successor != null);
+    Map<Uuid, TopicDefinition> byId = PointReplay.byId(after);
+    covered = new HashMap<>();
+    for (CoveredTopic each : point.topics()) {
+      Uuid copyId = requireNonNull(byId.get(each.topicId())).topicId();
+      covered.put(copyId, each);
+      lastSeenWith.put(copyId, point.incarnations());
+    }
+    lastSeenWith.keySet().retainAll(byId.keySet());
+    hasPoint = true;
   }
 
   /// Creates and updates the topics that have changed at the source.
-  void update(List<PointTopic> selected) {
+  void update(TakeStandbyPointResponse point) {
+    selected.clear();
+    point.topics().stream()
+        .filter(each -> selects(each.name()))
+        .forEach(each -> selected.put(each.name(), each));
+    bySourceId
+        .keySet()
+        .retainAll(selected.values().stream().map(PointTopic::topicId).collect(Collectors.toSet()));
+    if (point.obstacle().isEmpty()) {
+      // Only then has each of these brokers answered.
+      incarnations = point.incarnations();
+      copies.values().stream()
+          .filter(each -> isAtSource(each) || wasDeleted(each))
+          .forEach(each -> lastSeenWith.put(each.topicId(), incarnations));
+    }
+    selected.values().stream()
+        .filter(this::isNameTaken)
+        .forEach(each -> bySourceId.remove(each.topicId()));
+    if (!hasPoint) {
+      // There is no state to protect yet.
+      delete(absentAtSource().toList());
+    }
     long nowMs = source.monotonicMs();
     boolean refreshes = nowMs - refreshedMs > REFRESH_MS;
-    Map<String, PointTopic> due = new TreeMap<>();
-    for (PointTopic topic : selected) {
-      if ((refreshes || hasChanged(topic)) && !isNameTaken(topic)) {
-        due.put(topic.name(), topic);
-      }
-    }
-    if (!due.isEmpty() && (failure.isEmpty() || nowMs - failedMs > RETRY_MS)) {
-      refreshedMs = refreshes ? nowMs : refreshedMs;
-      failedMs = nowMs;
-      update(due);
-    } else if (due.isEmpty()) {
+    Map<String, PointTopic> due = new TreeMap<>(selected);
+    due.values().removeIf(topic -> !(refreshes || hasChanged(topic)) || isNameTaken(topic));
+    if (due.isEmpty()) {
       failure = "";
+    } else if (failure.isEmpty() || nowMs - attemptedMs > RETRY_MS) {
+      refreshedMs = refreshes ? nowMs : refreshedMs;
+      attemptedMs = nowMs;
+      update(due);
     }
   }
 
@@ -105,48 +156,108 @@ final class FollowedTopics {
     return bySourceId.get(sourceId) instanceof Followed followed ? followed.partitions : List.of();
   }
 
+  /// Null unless the partition is in the present point.
   @Nullable PartitionFollower follower(PartitionId atSource) {
     List<PartitionFollower> all = followers(atSource.topicId());
-    return atSource.index() >= 0
-            && atSource.index() < all.size()
-            && all.get(atSource.index()).hasGoal()
-        ? all.get(atSource.index())
-        : null;
+    int index = atSource.index();
+    return index >= 0 && index < all.size() && all.get(index).hasGoal() ? all.get(index) : null;
   }
 
   @Nullable PartitionFollower follower(TopicPartition partition) {
-    return copies.get(partition.topic()) instanceof TopicDefinition copy
-            && !sourceIdOf(copy).isEmpty()
-        ? follower(new PartitionId(Uuid.parse(sourceIdOf(copy)), partition.partition()))
+    return selected.get(partition.topic()) instanceof PointTopic topic
+        ? follower(new PartitionId(topic.topicId(), partition.partition()))
         : null;
   }
 
   /// Why a topic of the source lacks followers.
   String whyMissing(PointTopic topic) {
-    if (copies.get(topic.name()) instanceof TopicDefinition copy && sourceIdOf(copy).isEmpty()) {
-      return "the standby has a topic %s of its own; './barnabas standby rejoin' saves its records and replaces it"
-          .formatted(topic.name());
+    if (isNameTaken(topic)) {
+      return "the standby has another topic of the name %s; %s"
+          .formatted(topic.name(), Copier.REJOIN);
     }
     return failure.isEmpty() ? topic.name() + " is being created" : failure;
   }
 
-  /// Deletes the copies of the selected topics that the source has deleted.
-  void deleteAllBut(List<PointTopic> selected) {
-    Set<String> ids =
-        selected.stream().map(each -> each.topicId().toString()).collect(Collectors.toSet());
-    delete(
-        copies.values().stream()
-            .filter(copy -> selects(copy.name()) && !sourceIdOf(copy).isEmpty())
-            .filter(copy -> !ids.contains(sourceIdOf(copy)))
-            .toList());
+  List<String> warnings() {
+    List<String> all = new ArrayList<>();
+    List<String> kept =
+        absentAtSource().filter(each -> !wasDeleted(each)).map(TopicDefinition::name).toList();
+    if (!kept.isEmpty()) {
+      all.add(
+          "the source lacks %s after a restart of all its brokers, perhaps on older files; %s"
+              .formatted(Notes.list(kept), Copier.REJOIN));
+    }
+    if (!failure.isEmpty()) {
+      all.add(failure);
+    }
+    return all;
   }
 
-  void delete(List<TopicDefinition> topics) {
-    claim.delete(topics);
-    for (TopicDefinition copy : topics) {
-      copies.remove(copy.name());
-      bySourceId.remove(Uuid.parse(sourceIdOf(copy)));
+  /// The copies that the present point deletes.
+  List<Uuid> deletions() {
+    return absentAtSource().filter(this::wasDeleted).map(TopicDefinition::topicId).toList();
+  }
+
+  /// The topics that the present point creates.
+  List<CreatedTopic> creations() {
+    List<CreatedTopic> all = new ArrayList<>();
+    for (PointTopic topic : selected.values()) {
+      if (requireNonNull(bySourceId.get(topic.topicId())).successor
+          instanceof TopicDefinition next) {
+        SortedMap<String, String> configs = new TreeMap<>(next.inherited());
+        configs.putAll(next.configs());
+        all.add(
+            new CreatedTopic(
+                next.name(),
+                next.topicId(),
+                next.partitionCount(),
+                replicationFactor > 0 ? replicationFactor : next.replicationFactor(),
+                configs.entrySet().stream()
+                    .map(each -> new CreatedConfig(each.getKey(), each.getValue()))
+                    .toList()));
+      }
     }
+    return all;
+  }
+
+  /// Deals with a copy that the source's log no longer continues. A topic that a point covers is
+  /// never deleted unasked, since the standby may have the only copy of its last records.
+  ///
+  /// @return whether the topic was deleted, and will be copied again
+  boolean handleDivergence(String topic, String reason) {
+    TopicDefinition copy = requireNonNull(copies.get(topic));
+    if (!covered.containsKey(copy.topicId())) {
+      delete(List.of(copy));
+      return true;
+    } else if (copy.config(StandbyState.DIVERGENCE).isEmpty()) {
+      // Compaction at the source may remove the evidence.
+      Map<String, String> mark = Map.of(StandbyState.DIVERGENCE, reason);
+      claim.configure(new TreeMap<>(Map.of(topic, new TreeMap<>(mark))));
+      copies.put(topic, copy.changed(topic, mark));
+    }
+    return false;
+  }
+
+  private void delete(List<TopicDefinition> topics) {
+    claim.delete(topics);
+    topics.forEach(each -> copies.remove(each.name()));
+  }
+
+  private Stream<TopicDefinition> absentAtSource() {
+    return copies.values().stream()
+        .filter(copy -> selects(copy.name()) && !sourceIdOf(copy).isEmpty() && !isAtSource(copy));
+  }
+
+  private boolean isAtSource(TopicDefinition copy) {
+    return selected.get(copy.name()) instanceof PointTopic topic
+        && topic.topicId().toString().equals(sourceIdOf(copy));
+  }
+
+  /// A source that was started from a snapshot lacks topics too. That can't have happened while one
+  /// of its brokers kept running.
+  private boolean wasDeleted(TopicDefinition absent) {
+    return !Collections.disjoint(
+        lastSeenWith.getOrDefault(absent.topicId(), List.of()), incarnations);
   }
 
   private boolean hasChanged(PointTopic topic) {
@@ -157,7 +268,8 @@ final class FollowedTopics {
 
   private boolean isNameTaken(PointTopic topic) {
     return copies.get(topic.name()) instanceof TopicDefinition copy
-        && !sourceIdOf(copy).equals(topic.topicId().toString());
+        && !isAtSource(copy)
+        && !wasDeleted(copy);
   }
 
   private void update(Map<String, PointTopic> due) {
@@ -167,33 +279,35 @@ final class FollowedTopics {
             source.describe(),
             each ->
                 due.get(each.name()) instanceof PointTopic at && at.topicId().equals(each.id()));
+    List<String> hidden =
+        source.denied(due.keySet().stream().filter(each -> !sources.containsKey(each)).toList());
+    failure = hidden.isEmpty() ? "" : "the primary's user may not read " + Notes.list(hidden);
+    for (TopicDefinition each : List.copyOf(sources.values())) {
+      if (copies.get(each.name()) instanceof TopicDefinition copy && !isAtSource(copy)) {
+        sources.remove(each.name());
+        follow(each, each, _ -> PartitionFollower.Copy.empty(each.topicId()));
+      }
+    }
+    var target = TargetTopics.ofStandby(claim.endpoint(), claim.site().notes(), replicationFactor);
     SortedMap<String, TopicDefinition> found;
     try {
       found = target.prepare(sources, target.find(sources::containsKey), TopicDefinition::id);
-      List<String> hidden =
-          source.denied(due.keySet().stream().filter(each -> !sources.containsKey(each)).toList());
-      failure = hidden.isEmpty() ? "" : "the source's user may not read " + Notes.list(hidden);
     } catch (ToolFailure refused) {
-      if (Endpoint.isTemporary(refused) || Claim.isFenced(refused)) {
-        throw refused;
-      }
-      failure = String.valueOf(refused.getMessage());
+      failure = Claim.lastingRefusal(refused);
       found = target.find(sources::containsKey);
-      found
-          .values()
-          .removeIf(copy -> !sourceIdOf(copy).equals(due.get(copy.name()).topicId().toString()));
+      found.values().removeIf(copy -> !isAtSource(copy));
     }
     copies.putAll(found);
-    addFollowers(found, due);
+    addFollowers(found);
   }
 
   /// New followers continue where the standby's logs end.
-  private void addFollowers(SortedMap<String, TopicDefinition> found, Map<String, PointTopic> due) {
+  private void addFollowers(SortedMap<String, TopicDefinition> found) {
     Endpoint standby = claim.endpoint();
     List<TopicPartition> added = new ArrayList<>();
     found.forEach(
         (name, copy) -> {
-          int known = followers(requireNonNull(due.get(name)).topicId()).size();
+          int known = followers(requireNonNull(selected.get(name)).topicId()).size();
           added.addAll(copy.partitions().subList(known, copy.partitionCount()));
         });
     Map<TopicPartition, Long> starts = standby.startOffsets(added);
@@ -201,22 +315,35 @@ final class FollowedTopics {
     Map<TopicPartition, Long> withRecords = new TreeMap<>(ends);
     withRecords.entrySet().removeAll(starts.entrySet());
     Map<TopicPartition, Fingerprint> last = Fingerprint.ofLastBatches(standby, withRecords, found);
-    found.forEach(
-        (name, copy) -> {
-          PointTopic topic = requireNonNull(due.get(name));
-          List<PartitionFollower> all = new ArrayList<>(followers(topic.topicId()));
-          for (TopicPartition each : copy.partitions().subList(all.size(), copy.partitionCount())) {
-            var log =
-                new PartitionFollower.Copy(
-                    copy.topicId(),
-                    requireNonNull(starts.get(each)),
-                    requireNonNull(ends.get(each)),
-                    last.get(each));
-            all.add(new PartitionFollower(each, topic.topicId(), log, sink));
-          }
-          // A refused change is tried again.
-          int hash = failure.isEmpty() ? topic.configsHash() : ~topic.configsHash();
-          bySourceId.put(topic.topicId(), new Followed(hash, all));
-        });
+    for (TopicDefinition copy : found.values()) {
+      List<Integer> epochs =
+          covered.getOrDefault(copy.topicId(), CoveredTopic.DEFAULT).leaderEpochs();
+      follow(
+          copy,
+          null,
+          each ->
+              new PartitionFollower.Copy(
+                  copy.topicId(),
+                  requireNonNull(starts.get(each)),
+                  requireNonNull(ends.get(each)),
+                  last.get(each),
+                  each.partition() < epochs.size() ? epochs.get(each.partition()) : 0,
+                  copy.config(StandbyState.DIVERGENCE)));
+    }
+  }
+
+  private void follow(
+      TopicDefinition topic,
+      @Nullable TopicDefinition successor,
+      Function<TopicPartition, PartitionFollower.Copy> logs) {
+    PointTopic atSource = requireNonNull(selected.get(topic.name()));
+    Policy policy = successor == null ? Policy.of(topic.name()) : Policy.ALL_WAIT;
+    List<PartitionFollower> all = new ArrayList<>(followers(atSource.topicId()));
+    for (TopicPartition each : topic.partitions().subList(all.size(), topic.partitionCount())) {
+      all.add(new PartitionFollower(each, atSource.topicId(), policy, logs.apply(each), sink));
+    }
+    // A refused change is tried again.
+    int hash = failure.isEmpty() ? atSource.configsHash() : ~atSource.configsHash();
+    bySourceId.put(atSource.topicId(), new Followed(hash, all, successor));
   }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
+import barnabas.tools.transfer.DefaultAccess;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TopicSelection;
@@ -35,28 +36,24 @@ final class Following implements AutoCloseable {
   private final Site site;
   private final Endpoint source;
   private final StandbyState.Source wanted;
-  private final CopierOptions options;
   private final Consumer<String> log;
   private @Nullable Claim claim;
   private @Nullable Copier copier;
-  private boolean hasClaimed;
+
+  /// The epoch of its last claim, even if the answer was lost.
+  private int claimedEpoch = Integer.MAX_VALUE;
+
   private boolean hasStarted;
   private long wellMs;
   private long reportedMs;
   private String reported = "";
   private String logged = "";
 
-  /// @param wanted without the source's id
-  Following(
-      Site site,
-      Endpoint source,
-      StandbyState.Source wanted,
-      CopierOptions options,
-      Consumer<String> log) {
+  /// @param wanted without the source's id. Its empty parts are taken from the previous copier
+  Following(Site site, Endpoint source, StandbyState.Source wanted, Consumer<String> log) {
     this.site = site;
     this.source = source;
     this.wanted = wanted;
-    this.options = options;
     this.log = log;
     this.wellMs = site.endpoint().monotonicMs();
     this.reportedMs = wellMs - TROUBLE_MS;
@@ -123,26 +120,35 @@ final class Following implements AutoCloseable {
     Pairing.requireDistinct(state.id().isEmpty() ? site.state() : state, other);
     if (Pairing.follows(other, state) && (state.isPrimary() || !other.isPrimary())) {
       return waitAs(state);
-    } else if (state.isPrimary()) {
-      requireNoTopics();
-      Pairing.requirePrimary(other);
-      TopicSelection selection = TopicSelection.parse(wanted.selection());
-      source.requireVisible("the primary's user", name -> FollowedTopics.selects(selection, name));
-      new FollowedSettings(source, site.endpoint(), options).check();
-      new FollowedServices(source, site.endpoint()).check(selection);
+    }
+    StandbyState.Source followed = followed(state, other);
+    if (state.isPrimary()) {
+      checkNewStandby(other, followed);
     } else {
       Pairing.requireSource(state, other);
     }
-    var followed = new StandbyState.Source(other.id(), wanted.address(), wanted.selection());
-    hasClaimed = true;
+    claimedEpoch = state.epoch() + 1;
     claim = site.claim(state, Role.STANDBY, followed);
     reported = "";
-    copier = new Copier(source, claim, options);
+    copier = new Copier(source, claim);
     return true;
   }
 
+  /// The stored options include this user, so that a switch by another user leaves it alone.
+  private StandbyState.Source followed(StandbyState state, StandbyState other) {
+    StandbyState.Source stored = state.source();
+    var options =
+        CopierOptions.parse(wanted.options().isEmpty() ? stored.options() : wanted.options());
+    options.keptUsers.add(site.store(state.next(state.role(), site.holder(), stored), true));
+    return new StandbyState.Source(
+        other.id(),
+        wanted.address(),
+        wanted.selection().isEmpty() ? stored.selection() : wanted.selection(),
+        options.text());
+  }
+
   private boolean isSuperseded(StandbyState state) {
-    return hasClaimed
+    return state.epoch() >= claimedEpoch
         && state.holder().startsWith(HOLDER_PREFIX)
         && !state.holder().equals(site.holder());
   }
@@ -155,13 +161,20 @@ final class Following implements AutoCloseable {
     return false;
   }
 
-  private void requireNoTopics() {
+  private void checkNewStandby(StandbyState other, StandbyState.Source followed) {
     Set<String> own = site.topics().keySet();
     if (!own.isEmpty()) {
       throw new ToolFailure(
           "a new standby must have no topics, but this cluster has %s; -b names the standby, and --from its source"
               .formatted(Notes.list(own)));
     }
+    Pairing.requirePrimary(other);
+    TopicSelection selection = TopicSelection.parse(followed.selection());
+    source.requireVisible("the primary's user", name -> FollowedTopics.selects(selection, name));
+    new FollowedServices(source, site.endpoint()).check(selection);
+    new FollowedSettings(source, site.endpoint(), CopierOptions.parse(followed.options()), "")
+        .check();
+    DefaultAccess.compare(source, site.endpoint(), site.notes());
   }
 
   private void failed(ToolFailure failure) {

@@ -1,29 +1,24 @@
 package barnabas.tools.standby;
 
-import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.coordinator.schema.ShareProgress;
 import barnabas.coordinator.state.CommittedOffset;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.schema.StagedGroup.StagedOffset;
 import barnabas.metadata.schema.StagedGroup.StagedPage;
-import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.QueueState;
 import barnabas.wire.AlterShareGroupOffsetsRequest.BackedUpState;
 import barnabas.wire.OffsetForLeaderEpochResponse.EpochEndOffset;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 
 /// Translates the source's stored offsets into those that the standby gets at one point.
 ///
 /// An offset is never beyond the point's end. After an unclean election it is also not beyond the
 /// end of its leader epoch: the group has not read the records that replace the lost ones, and
 /// could not detect that on the standby, whose leader epochs differ.
-record GroupPositions(Endpoint source, FollowedTopics topics) {
+record GroupPositions(EpochEnds epochs, FollowedTopics topics) {
 
   boolean isFollowed(TopicPartition partition) {
     return topics.follower(partition) != null;
@@ -42,7 +37,7 @@ record GroupPositions(Endpoint source, FollowedTopics topics) {
     if (follower == null) {
       return Optional.empty();
     }
-    long offset = Math.min(stored.offset(), epochEnd(follower, stored.leaderEpoch()).endOffset());
+    long offset = Math.min(stored.offset(), epochs.of(follower, stored.leaderEpoch()).endOffset());
     return Optional.of(at(follower, offset).withMetadata(stored.metadata()));
   }
 
@@ -54,7 +49,7 @@ record GroupPositions(Endpoint source, FollowedTopics topics) {
     }
     long end = Math.min(state.progress().nextOffset(), follower.goal().endOffset());
     for (ShareProgress.ShareEpoch read : state.progress().epochs().reversed()) {
-      EpochEndOffset found = epochEnd(follower, read.epoch());
+      EpochEndOffset found = epochs.of(follower, read.epoch());
       end = Math.min(end, found.endOffset());
       if (found.leaderEpoch() == read.epoch()) {
         break;
@@ -76,18 +71,5 @@ record GroupPositions(Endpoint source, FollowedTopics topics) {
         .withTopicId(follower.copyId)
         .withPartition(follower.partition.partition())
         .withOffset(offset);
-  }
-
-  /// The source is asked only if records of the epoch may have been replaced.
-  private EpochEndOffset epochEnd(PartitionFollower follower, int epoch) {
-    long end = follower.goal().endOffset();
-    if (epoch < 0 || epoch >= follower.goal().replacedBeforeEpoch()) {
-      return EpochEndOffset.DEFAULT.withLeaderEpoch(epoch).withEndOffset(end);
-    }
-    SortedMap<TopicPartition, EpochEndOffset> ends =
-        source.ask(
-            (one, reply) -> new CopyAdmin(one).epochEnds(Map.of(follower.partition, epoch), reply));
-    EpochEndOffset found = requireNonNull(ends.get(follower.partition));
-    return found.withEndOffset(found.endOffset() < 0 ? end : Math.min(end, found.endOffset()));
   }
 }

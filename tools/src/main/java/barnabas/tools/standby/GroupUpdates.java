@@ -9,6 +9,7 @@ import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.metadata.schema.StagedGroup;
 import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.AlterShareGroupOffsetsRequest.BackedUpPage;
 import barnabas.wire.AlterShareGroupOffsetsRequest.BackedUpState;
 import barnabas.wire.AlterShareGroupOffsetsResponse;
@@ -21,19 +22,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Sets the offsets of groups and the state of queues on the standby, many groups at a time.
 ///
 /// The offsets get no leader epochs. Those of the source would make a consumer take the standby's
 /// log for truncated (KIP-320).
 ///
-/// @param partitions resolves a topic's id and an index; null for a deleted topic
-record GroupUpdates(
-    Endpoint standby, BiFunction<Uuid, Integer, @Nullable TopicPartition> partitions) {
+/// @param topics as [PointReplay#byId] gives them
+record GroupUpdates(Endpoint standby, Map<Uuid, TopicDefinition> topics) {
 
   private static final int GROUPS_AT_ONCE = 50;
 
@@ -65,9 +63,11 @@ record GroupUpdates(
   private void addUpdates(StagedGroup group, List<Request> updates) {
     Map<TopicPartition, CommittedOffset> offsets = new TreeMap<>();
     for (StagedGroup.StagedOffset each : group.offsets()) {
-      if (!(partitions.apply(each.topicId(), each.partition()) instanceof TopicPartition to)) {
+      if (!(topics.get(each.topicId()) instanceof TopicDefinition topic)) {
         continue;
-      } else if (each.progress().hasRemaining()) {
+      }
+      var to = new TopicPartition(topic.name(), each.partition());
+      if (each.progress().hasRemaining()) {
         updates.add(queueUpdate(group, to, each));
       } else {
         offsets.put(to, new CommittedOffset(each.offset(), -1, each.metadata()));
@@ -107,13 +107,7 @@ record GroupUpdates(
     for (List<Request> part : requests.gather(Gatherers.windowFixed(GROUPS_AT_ONCE)).toList()) {
       List<Map.Entry<String, ToolFailure>> failures =
           standby.ask((one, reply) -> sendAll(one, part, reply));
-      for (var each : failures) {
-        ToolFailure failure = each.getValue();
-        if (Endpoint.isTemporary(failure) || Claim.isFenced(failure)) {
-          throw failure;
-        }
-        refused.put(each.getKey(), String.valueOf(failure.getMessage()));
-      }
+      failures.forEach(each -> refused.put(each.getKey(), Claim.lastingRefusal(each.getValue())));
     }
   }
 

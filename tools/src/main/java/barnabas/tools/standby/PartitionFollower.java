@@ -1,5 +1,7 @@
 package barnabas.tools.standby;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.admin.records.CheckedBatches;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
@@ -11,6 +13,7 @@ import barnabas.record.RecordBatches;
 import barnabas.wire.Reader;
 import barnabas.wire.TakeStandbyPointResponse.PointPartition;
 import barnabas.wire.Uuid;
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +35,26 @@ final class PartitionFollower {
     UNSTAGED_ONLY
   }
 
+  /// Which of a partition's batches wait for a point.
+  enum Policy {
+    /// Commit markers, and batches after a gap.
+    USUAL,
+    /// All: they are positions in other topics, or their topic does not exist yet.
+    ALL_WAIT,
+    /// None, and they are copied first: a promotion needs the schemas of all direct appends.
+    SCHEMAS,
+    /// None, since the copier keeps them in its memory.
+    IN_MEMORY;
+
+    static Policy of(String topic) {
+      return switch (Order.of(topic)) {
+        case POSITIONS -> ALL_WAIT;
+        case RECORDS -> USUAL;
+        case SCHEMAS -> SCHEMAS;
+      };
+    }
+  }
+
   /// Receives a partition's appends in their order.
   interface Sink {
     void append(TopicPartition partition, CopyAdmin.Batches batches, boolean isStaged);
@@ -40,13 +63,28 @@ final class PartitionFollower {
   /// The partition's copy on the standby.
   ///
   /// @param last its last batch; null if it has none
-  record Copy(Uuid topicId, long startOffset, long endOffset, @Nullable Fingerprint last) {}
+  /// @param sourceEpoch a leader epoch in which the source's log began with the copy
+  /// @param divergence what an earlier copier has found; empty for nothing
+  record Copy(
+      Uuid topicId,
+      long startOffset,
+      long endOffset,
+      @Nullable Fingerprint last,
+      int sourceEpoch,
+      String divergence) {
+
+    static Copy empty(Uuid topicId) {
+      return new Copy(topicId, 0, 0, null, 0, "");
+    }
+  }
+
+  private static final String REPLACED = "an unclean election has replaced its last records";
 
   final TopicPartition partition;
   final Uuid copyId;
+  final Policy policy;
 
   private final Uuid sourceId;
-  private final Order order;
   private final Sink sink;
   private final long openedEndOffset;
 
@@ -61,6 +99,9 @@ final class PartitionFollower {
 
   /// Whether the source's present leader has shown the last batch.
   private boolean isVerified;
+
+  /// A leader epoch in which the source's log began with the copy.
+  private int verifiedEpoch;
 
   private long sourceStartOffset;
 
@@ -77,16 +118,18 @@ final class PartitionFollower {
   /// Fetched batches beyond the goal, which save a fetch in the next round.
   private List<RecordBatch> surplus = List.of();
 
-  PartitionFollower(TopicPartition partition, Uuid sourceId, Copy copy, Sink sink) {
+  PartitionFollower(TopicPartition partition, Uuid sourceId, Policy policy, Copy copy, Sink sink) {
     this.partition = partition;
     this.sourceId = sourceId;
     this.copyId = copy.topicId;
-    this.order = Order.of(partition.topic());
+    this.policy = policy;
     this.sink = sink;
     this.startOffset = copy.startOffset;
     this.endOffset = copy.endOffset;
     this.openedEndOffset = copy.endOffset;
     this.last = copy.last;
+    this.verifiedEpoch = copy.sourceEpoch;
+    this.divergence = copy.divergence.isEmpty() ? null : copy.divergence;
   }
 
   /// Begins a round.
@@ -105,14 +148,21 @@ final class PartitionFollower {
       harmlessPurgedOffset = next.purgedOffset();
     }
     if (hasGoal() && next.endOffset() < endOffset) {
-      divergence = "it ends at offset " + next.endOffset() + " there";
+      divergence =
+          "partition %d ends at offset %d there".formatted(partition.partition(), next.endOffset());
     }
   }
 
   /// Continues with the batches that the previous round has fetched.
-  void begin(Mode roundMode) {
-    // A promotion needs the schemas of all records that were appended at once.
-    mode = order == Order.SCHEMAS ? Mode.DIRECT : roundMode;
+  void begin(Mode roundMode, EpochEnds epochs) {
+    mode = policy == Policy.SCHEMAS || policy == Policy.IN_MEMORY ? Mode.DIRECT : roundMode;
+    if (hasGoal()
+        && divergence == null
+        && (!hasRecords() || epochs.of(this, verifiedEpoch).endOffset() >= endOffset)) {
+      verifiedEpoch = goal.leaderEpoch();
+    } else if (hasGoal() && divergence == null && last == null) {
+      divergence = REPLACED;
+    }
     isWaiting = isStaging && mode == Mode.UNSTAGED_ONLY;
     List<RecordBatch> fetched = surplus;
     surplus = List.of();
@@ -150,10 +200,6 @@ final class PartitionFollower {
     return endOffset > openedEndOffset;
   }
 
-  Order order() {
-    return order;
-  }
-
   PointPartition goal() {
     return goal;
   }
@@ -170,13 +216,18 @@ final class PartitionFollower {
   /// @param purgedOffset the source's, from after the fetch; needed only if the batches have a gap
   void take(CheckedBatches fetched, long purgedOffset) {
     if (fetched.response().hasDiverged()) {
-      divergence = "an unclean election has replaced its last records";
+      divergence = REPLACED;
     } else if (missesTombstones(purgedOffset)) {
       divergence = "compaction has removed tombstones or markers before they were copied";
     } else if (needsCheck() && !fetched.all().isEmpty() && differs(fetched.all().getFirst())) {
-      divergence = "it has other records before offset " + endOffset;
+      divergence =
+          "partition %d has other records before offset %d"
+              .formatted(partition.partition(), endOffset);
     } else {
-      isVerified |= !fetched.all().isEmpty();
+      if (!fetched.all().isEmpty()) {
+        isVerified = true;
+        verifiedEpoch = goal.leaderEpoch();
+      }
       sourceStartOffset = Math.max(sourceStartOffset, fetched.response().data().logStartOffset());
       add(fetched.all());
     }
@@ -185,7 +236,7 @@ final class PartitionFollower {
   /// Continues after the source has refused the position.
   void reposition(long sourceStart) {
     if (sourceStart <= position().offset()) {
-      divergence = "it ends before offset " + position().offset() + " there";
+      divergence = "partition %d has become shorter".formatted(partition.partition());
     }
     sourceStartOffset = sourceStart;
     skipDeleted();
@@ -193,6 +244,7 @@ final class PartitionFollower {
 
   /// Ends a round whose point will be stored.
   void finishPoint() {
+    Invariant.check(hasReachedGoal() && !missesPoint, "a point needs all its records", partition);
     if (goal.startOffset() > startOffset) {
       startOffset = goal.startOffset();
       sink.append(
@@ -224,8 +276,13 @@ final class PartitionFollower {
     return !isVerified && last != null && hasRecords();
   }
 
+  /// After an election that may have replaced records, only an equal batch shows that it has not.
   private boolean differs(RecordBatch atSource) {
-    return last != null && last.contradicts(Fingerprint.of(atSource));
+    Fingerprint own = requireNonNull(last);
+    Fingerprint other = Fingerprint.of(atSource);
+    return verifiedEpoch < goal.replacedBeforeEpoch()
+        ? !own.matches(other)
+        : own.contradicts(other);
   }
 
   private boolean missesTombstones(long purgedOffset) {
@@ -257,7 +314,9 @@ final class PartitionFollower {
       run.end();
       skipTo(Math.min(batch.nextOffset(), goal.endOffset()));
     } else if (batch.baseOffset() < endOffset || batch.nextOffset() > goal.endOffset()) {
-      divergence = "it has other batches around offset " + batch.baseOffset();
+      divergence =
+          "partition %d has other batches around offset %d"
+              .formatted(partition.partition(), batch.baseOffset());
     } else {
       if (Math.min(batch.baseOffset(), sourceStartOffset) > endOffset) {
         run.end();
@@ -279,12 +338,12 @@ final class PartitionFollower {
 
   /// A commit could tear its transaction, and a position could be ahead of its records.
   private boolean needsPoint(RecordBatch batch) {
-    return ControlMarker.isCommit(batch) || order == Order.POSITIONS;
+    return ControlMarker.isCommit(batch) || policy == Policy.ALL_WAIT;
   }
 
   /// A schema is never removed in favour of a later one that the copy could lack.
   private boolean isLacking(boolean hasGap) {
-    return hasGap && order != Order.SCHEMAS;
+    return hasGap && policy != Policy.SCHEMAS;
   }
 
   private void awaitPoint() {
@@ -352,6 +411,10 @@ final class PartitionFollower {
 
     void end() {
       if (!batches.isEmpty()) {
+        Invariant.check(
+            isStaging || mode == Mode.DIRECT || batches.stream().noneMatch(ControlMarker::isCommit),
+            "a commit must wait for its point",
+            partition);
         last = Fingerprint.of(batches.getLast());
         lastEpoch = batches.getLast().partitionLeaderEpoch();
         isVerified = true;

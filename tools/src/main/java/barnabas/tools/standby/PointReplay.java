@@ -1,48 +1,86 @@
 package barnabas.tools.standby;
 
+import static java.util.Objects.requireNonNull;
+
+import barnabas.admin.text.Counts;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
+import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.schema.StagedBatches;
 import barnabas.metadata.schema.StagedGroup;
 import barnabas.metadata.schema.StagedPoint;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TargetTopics;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /// Applies a stored point to the standby. It needs no source, and may be repeated: the copier, a
-/// restarted copier and a promotion all use it.
+/// restarted copier, a promotion and a rejoin all use it.
 ///
-/// @param topics the standby's, by their ids. Entries of deleted topics are skipped
-record PointReplay(
-    Endpoint standby, Staging staging, Staging.Stored stored, Map<Uuid, TopicDefinition> topics) {
+/// @param topics all of the standby
+record PointReplay(Staging staging, Staging.Stored stored, Collection<TopicDefinition> topics) {
 
   /// What the point's entries would do.
   ///
+  /// @param missingTopics the number of the point's topics that this user does not find
   /// @param incomplete the partitions that would end before the point, as after an unclean election
   ///   in the standby itself
   /// @param groups those whose offsets would be set
-  record Preview(SortedSet<TopicPartition> incomplete, SortedSet<String> groups) {}
+  record Preview(
+      int missingTopics, SortedSet<TopicPartition> incomplete, List<StagedGroup> groups) {
 
+    /// Empty if the point can be applied whole.
+    String fault() {
+      if (missingTopics > 0) {
+        return "this user does not find %s of the last point"
+            .formatted(Counts.of(missingTopics, "topic"));
+      }
+      return incomplete.isEmpty()
+          ? ""
+          : "the standby has lost records of " + Notes.list(incomplete);
+    }
+  }
+
+  /// @param topics all of the standby afterwards
+  /// @param refusedGroups the reason for each group that has refused its offsets
+  record Result(Collection<TopicDefinition> topics, SortedMap<String, String> refusedGroups) {}
+
+  /// Topics by each id that a point may use: their own, or that of their source if the point has
+  /// created them. A promotion moves the source's id among the former ones.
   static Map<Uuid, TopicDefinition> byId(Collection<TopicDefinition> topics) {
-    return topics.stream().collect(Collectors.toMap(TopicDefinition::topicId, each -> each));
+    Map<Uuid, TopicDefinition> all = new HashMap<>();
+    for (TopicDefinition topic : topics) {
+      all.put(topic.topicId(), topic);
+      String followed = FollowedTopics.sourceIdOf(topic);
+      Stream.concat(
+              Stream.of(followed),
+              topic.formerIds().ends().keySet().stream().limit(followed.isEmpty() ? 1 : 0))
+          .filter(id -> id.matches(StandbyState.TOPIC_ID_PATTERN))
+          .forEach(id -> all.putIfAbsent(Uuid.parse(id), topic));
+    }
+    return all;
   }
 
   /// @param skipped partitions whose entries are left out
-  /// @return the reason for each group that has refused its offsets
-  SortedMap<String, String> apply(Set<TopicPartition> skipped) {
-    var appends = new Appends(standby);
+  Result apply(Claim claim, Set<TopicPartition> skipped) {
+    Collection<TopicDefinition> after = changeTopics(claim);
+    Map<Uuid, TopicDefinition> byId = byId(after);
+    var appends = new Appends(claim.endpoint());
     List<StagedGroup> groups = new ArrayList<>();
     staging.readEntries(
         stored,
@@ -50,42 +88,82 @@ record PointReplay(
           if (entry instanceof StagedGroup group) {
             groups.add(group);
           } else if (entry instanceof StagedBatches staged
-              && partition(staged.topicId(), staged.partition()) instanceof TopicPartition to
-              && !skipped.contains(to)) {
-            appends.add(
-                to,
-                new CopyAdmin.Batches(
-                    staged.topicId(), staged.offset(), staged.logStartOffset(), staged.batches()));
+              && byId.get(staged.topicId()) instanceof TopicDefinition topic) {
+            var to = new TopicPartition(topic.name(), staged.partition());
+            if (!skipped.contains(to)) {
+              appends.add(
+                  to,
+                  new CopyAdmin.Batches(
+                      topic.topicId(), staged.offset(), staged.logStartOffset(), staged.batches()));
+            }
           }
         });
     appends.flush();
-    return new GroupUpdates(standby, this::partition).apply(groups);
+    return new Result(after, new GroupUpdates(claim.endpoint(), byId).apply(groups));
   }
 
   /// Reads all entries, and changes nothing.
-  Preview preview() {
-    Map<TopicPartition, Long> ends =
-        standby.endOffsets(TopicDefinition.partitionsOf(topics.values()));
-    var preview = new Preview(new TreeSet<>(), new TreeSet<>());
+  Preview preview(Endpoint standby) {
+    Map<Uuid, TopicDefinition> byId = byId(topics);
+    Map<TopicPartition, Long> ends = standby.endOffsets(TopicDefinition.partitionsOf(topics));
+    List<StagedGroup> groups = new ArrayList<>();
     staging.readEntries(
         stored,
         entry -> {
           if (entry instanceof StagedGroup group) {
-            preview.groups.add(group.groupId());
+            groups.add(group);
           } else if (entry instanceof StagedBatches staged
-              && partition(staged.topicId(), staged.partition()) instanceof TopicPartition to) {
-            ends.computeIfPresent(to, (_, end) -> endAfter(staged, end));
+              && byId.get(staged.topicId()) instanceof TopicDefinition topic) {
+            ends.computeIfPresent(
+                new TopicPartition(topic.name(), staged.partition()),
+                (_, end) -> endAfter(staged, end));
           }
         });
-    for (StagedPoint.CoveredTopic topic : stored.point().topics()) {
-      for (int index = 0; index < topic.endOffsets().size(); index++) {
-        if (partition(topic.topicId(), index) instanceof TopicPartition partition
-            && ends.getOrDefault(partition, 0L) < topic.endOffsets().get(index)) {
-          preview.incomplete.add(partition);
+    int missing = 0;
+    SortedSet<TopicPartition> incomplete = new TreeSet<>();
+    for (StagedPoint.CoveredTopic covered : stored.point().topics()) {
+      if (byId.get(covered.topicId()) instanceof TopicDefinition topic) {
+        for (int index = 0; index < covered.endOffsets().size(); index++) {
+          var partition = new TopicPartition(topic.name(), index);
+          if (ends.getOrDefault(partition, 0L) < covered.endOffsets().get(index)) {
+            incomplete.add(partition);
+          }
         }
+      } else if (stored.point().creations().stream()
+          .noneMatch(each -> each.sourceId().equals(covered.topicId()))) {
+        missing++;
       }
     }
-    return preview;
+    return new Preview(missing, incomplete, groups);
+  }
+
+  private Collection<TopicDefinition> changeTopics(Claim claim) {
+    StagedPoint point = stored.point();
+    Map<Boolean, List<TopicDefinition>> deleted =
+        topics.stream()
+            .collect(Collectors.partitioningBy(each -> point.deletions().contains(each.topicId())));
+    claim.delete(requireNonNull(deleted.get(true)));
+    List<TopicDefinition> after = new ArrayList<>(requireNonNull(deleted.get(false)));
+    SortedMap<String, TopicDefinition> missing = new TreeMap<>();
+    for (StagedPoint.CreatedTopic each : point.creations()) {
+      SortedMap<String, String> configs = new TreeMap<>();
+      each.configs().forEach(config -> configs.put(config.name(), config.value()));
+      missing.put(
+          each.name(),
+          new TopicDefinition(
+              each.name(),
+              each.sourceId().toString(),
+              each.partitionCount(),
+              each.replicationFactor(),
+              configs,
+              new TreeMap<>()));
+    }
+    after.forEach(each -> missing.remove(each.name()));
+    if (!missing.isEmpty()) {
+      var target = TargetTopics.ofStandby(claim.endpoint(), claim.site().notes(), 0);
+      after.addAll(target.prepare(missing, Map.of(), TopicDefinition::id).values());
+    }
+    return after;
   }
 
   private static long endAfter(StagedBatches staged, long end) {
@@ -97,11 +175,5 @@ record PointReplay(
       next = Math.max(next, batch.nextOffset());
     }
     return next;
-  }
-
-  private @Nullable TopicPartition partition(Uuid topicId, int index) {
-    return topics.get(topicId) instanceof TopicDefinition topic
-        ? new TopicPartition(topic.name(), index)
-        : null;
   }
 }

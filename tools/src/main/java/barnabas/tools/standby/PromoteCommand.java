@@ -66,7 +66,9 @@ final class PromoteCommand implements Callable<Integer> {
       if (!obstacles.isEmpty()) {
         throw new ToolFailure(obstacles.getFirst());
       }
-      describe(plan, site.endpoint().wallMs(), terminal);
+      if (PromotionPlan.isStandby(state)) {
+        describe(plan, site.endpoint().wallMs(), terminal);
+      }
       if (plan.point() instanceof StagedPoint point
           && site.endpoint().wallMs() - point.timeMs() < ALIVE_MS) {
         terminal.message(
@@ -103,7 +105,7 @@ final class PromoteCommand implements Callable<Integer> {
         Map.of("pointTimeMs", point.timeMs(), "pointAgeMs", ageMs));
     if (!plan.uncovered().isEmpty()) {
       terminal.result(
-          "these topics are newer than the point, and may lack earlier records too: "
+          "these topics are newer than the point or no longer selected, and may lack earlier records too: "
               + Notes.list(plan.uncovered()),
           Map.of("uncoveredTopics", plan.uncovered()));
     }

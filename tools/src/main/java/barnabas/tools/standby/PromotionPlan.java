@@ -1,9 +1,9 @@
 package barnabas.tools.standby;
 
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.TopicPartition;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
+import barnabas.metadata.schema.StagedGroup;
 import barnabas.metadata.schema.StagedPoint;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.GroupOffsets;
@@ -15,25 +15,29 @@ import barnabas.wire.ListGroupsResponse;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a promotion would find on the standby. Reading it changes nothing, and needs no source.
 ///
 /// @param point the last one; null until the first copy is complete
-/// @param incomplete the partitions that lack records of that point
-/// @param uncovered the topics that are newer than that point, and have what was copied so far
+/// @param fault why transactions would be torn; empty if none would be
+/// @param uncovered the topics that the point does not cover: newer ones, or ones no longer
+///   selected
 /// @param busyGroups those that have members here, and so refuse the offsets of that point
 record PromotionPlan(
     StandbyState state,
     @Nullable StagedPoint point,
-    SortedSet<TopicPartition> incomplete,
+    String fault,
     List<String> uncovered,
     SortedSet<String> busyGroups) {
+
+  static final String NO_POINT = "the first copy is not complete";
 
   private static final int ATTEMPTS_MAX = 5;
 
@@ -56,24 +60,32 @@ record PromotionPlan(
     Staging staging = Staging.toRead(standby);
     Staging.Stored stored = staging == null ? null : staging.lastPoint();
     if (staging == null || stored == null) {
-      return new PromotionPlan(state, null, new TreeSet<>(), List.of(), new TreeSet<>());
+      return new PromotionPlan(state, null, NO_POINT, List.of(), new TreeSet<>());
     }
-    Map<Uuid, TopicDefinition> topics = PointReplay.byId(site.topics().values());
-    PointReplay.Preview preview = new PointReplay(standby, staging, stored, topics).preview();
+    Collection<TopicDefinition> topics = site.topics().values();
+    PointReplay.Preview preview = new PointReplay(staging, stored, topics).preview(standby);
     SortedSet<String> busy = new TreeSet<>();
     for (ListGroupsResponse.ListedGroup group : GroupOffsets.groupsOf(standby)) {
-      if (preview.groups().contains(group.groupId()) && !group.groupState().matches("Empty|Dead")) {
+      if (!group.groupState().matches("Empty|Dead")) {
         busy.add(group.groupId());
       }
     }
-    Map<Uuid, TopicDefinition> uncovered = new HashMap<>(topics);
-    stored.point().topics().forEach(each -> uncovered.remove(each.topicId()));
-    return new PromotionPlan(
-        state,
-        stored.point(),
-        preview.incomplete(),
-        uncovered.values().stream().map(TopicDefinition::name).sorted().toList(),
-        busy);
+    busy.retainAll(preview.groups().stream().map(StagedGroup::groupId).collect(Collectors.toSet()));
+    Map<Uuid, TopicDefinition> byId = PointReplay.byId(topics);
+    SortedSet<String> uncovered = new TreeSet<>();
+    topics.forEach(each -> uncovered.add(each.name()));
+    Stream.concat(
+            stored.point().topics().stream().map(StagedPoint.CoveredTopic::topicId),
+            stored.point().deletions().stream())
+        .flatMap(id -> Stream.ofNullable(byId.get(id)))
+        .forEach(each -> uncovered.remove(each.name()));
+    return new PromotionPlan(state, stored.point(), preview.fault(), List.copyOf(uncovered), busy);
+  }
+
+  static boolean isStandby(StandbyState state) {
+    return state.role() == Role.STANDBY
+        || state.role() == Role.SWITCHING
+        || state.role() == Role.PROMOTING;
   }
 
   /// Why the promotion would be refused.
@@ -81,10 +93,13 @@ record PromotionPlan(
   /// @param isForced whether torn transactions are accepted
   List<String> obstacles(KeptGroups kept, boolean isForced) {
     List<String> all = new ArrayList<>();
-    if (!state.role().mayBecome(Role.PROMOTING)) {
+    if (state.isPrimary()) {
       all.add(whyNoStandby(state));
-    } else if (!isForced && (point == null || !incomplete.isEmpty())) {
-      all.add(whyTorn(incomplete));
+    } else if (!isForced && !isStandby(state)) {
+      all.add(
+          "a switch or a rejoin has closed this cluster; finish or cancel that. If the other cluster is lost, --force opens this one");
+    } else if (!isForced && !fault.isEmpty()) {
+      all.add(whyTorn(fault));
     }
     List<String> busy = busyGroups.stream().filter(group -> !kept.has(group)).toList();
     if (!busy.isEmpty()) {
@@ -97,12 +112,8 @@ record PromotionPlan(
     return "this cluster is not a standby, but has the role " + state.role().label();
   }
 
-  /// @param incomplete empty if there is no point
-  static String whyTorn(Collection<TopicPartition> incomplete) {
-    return (incomplete.isEmpty()
-            ? "the first copy is not complete"
-            : "the standby has lost records of " + Notes.list(incomplete))
-        + ", so transactions may be torn and groups wrong; --force promotes what there is";
+  static String whyTorn(String fault) {
+    return fault + ", so transactions may be torn and groups wrong; --force promotes what there is";
   }
 
   static String whyBusy(Collection<String> groups) {

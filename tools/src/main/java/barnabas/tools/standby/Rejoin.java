@@ -4,10 +4,13 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.metadata.schema.StagedPoint;
-import barnabas.record.RecordBatch;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.tools.transfer.TopicSelection;
+import barnabas.wire.TakeStandbyPointResponse;
+import barnabas.wire.TakeStandbyPointResponse.PointPartition;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -35,6 +38,54 @@ record Rejoin(Site site, Site source, String sourceAddress) {
 
   /// Compares the clusters, and changes nothing.
   List<TopicDivergence> plan() {
+    return compare(followed(check()), false);
+  }
+
+  /// @param folder for the unsent records; null after a switch, when no topic may have diverged
+  /// @return the topics that are copied again, with the numbers of their saved records
+  Map<TopicDivergence, Long> run(@Nullable Path folder) {
+    StandbyState state = check();
+    StandbyState.Source followed = followed(state);
+    try (Claim claim = new Closing(site).close(state, followed)) {
+      StagedPoint point = applyLastPoint(claim);
+      List<TopicDivergence> topics = compare(followed, folder == null);
+      List<TopicDefinition> diverged =
+          topics.stream().filter(TopicDivergence::hasDiverged).map(TopicDivergence::topic).toList();
+      Map<TopicDivergence, Long> saved =
+          diverged.isEmpty() ? Map.of() : save(claim, topics, point, folder);
+      SortedMap<String, SortedMap<String, @Nullable String>> links = new TreeMap<>();
+      for (TopicDivergence each : topics) {
+        if (!each.hasDiverged()
+            && each.atSource() instanceof TopicDefinition original
+            && !FollowedTopics.sourceIdOf(each.topic()).equals(original.id())) {
+          links.put(
+              original.name(), new TreeMap<>(Map.of(StandbyState.SOURCE_TOPIC_ID, original.id())));
+        }
+      }
+      if (!diverged.isEmpty() || !links.isEmpty()) {
+        Staging.delete(claim);
+      }
+      if (diverged.isEmpty() && !links.isEmpty() && isAtPromotion(topics, followed)) {
+        storeFirstPoint(claim, topics);
+      }
+      claim.delete(diverged);
+      claim.configure(links);
+      var next =
+          new StandbyState.Source(
+              source.state().id(), sourceAddress, followed.selection(), followed.options());
+      site.store(claim.state().next(Role.STANDBY, site.holder(), next), false);
+      return saved;
+    }
+  }
+
+  /// A cluster's source, with the topics that its standby has selected.
+  static StandbyState.Source withSelectionOf(StandbyState standby, StandbyState cluster) {
+    StandbyState.Source own = cluster.source();
+    return new StandbyState.Source(
+        own.id(), own.address(), standby.source().selection(), own.options());
+  }
+
+  private StandbyState check() {
     StandbyState own = site.state();
     StandbyState other = source.state();
     Pairing.requireDistinct(own, other);
@@ -48,83 +99,87 @@ record Rejoin(Site site, Site source, String sourceAddress) {
               .formatted(own.role().label()));
     }
     new Closing(site).check();
-    return compare();
+    return own;
   }
 
-  /// @param folder for the unsent records; null if no topic may have diverged
-  /// @return the number of saved records of each topic that is copied again
-  SortedMap<String, Long> run(@Nullable Path folder) {
-    var _ = plan();
-    try (Claim claim = new Closing(site).close()) {
-      List<TopicDivergence> topics = compare();
-      List<TopicDivergence> diverged =
-          topics.stream().filter(TopicDivergence::hasDiverged).toList();
-      SortedMap<String, Long> saved = new TreeMap<>();
-      for (TopicDivergence each : diverged) {
-        if (folder == null) {
-          throw new ToolFailure(
-              "%s has records that the primary lacks; './barnabas standby rejoin --save FOLDER' saves them"
-                  .formatted(each.topic().name()));
-        }
-        saved.put(each.topic().name(), new UnsentRecords(site, source, each).save(folder));
-      }
-      SortedMap<String, SortedMap<String, @Nullable String>> links = new TreeMap<>();
-      for (TopicDivergence each : topics) {
-        if (!each.hasDiverged()
-            && each.atSource() instanceof TopicDefinition original
-            && !FollowedTopics.sourceIdOf(each.topic()).equals(original.id())) {
-          links.put(
-              original.name(), new TreeMap<>(Map.of(StandbyState.SOURCE_TOPIC_ID, original.id())));
-        }
-      }
-      if (!diverged.isEmpty() || !links.isEmpty()) {
-        Staging.delete(claim);
-      }
-      if (diverged.isEmpty() && !links.isEmpty() && isAtPromotion(topics)) {
-        storeFirstPoint(claim, topics);
-      }
-      claim.delete(diverged.stream().map(TopicDivergence::topic).toList());
-      claim.configure(links);
-      var followed = new StandbyState.Source(source.state().id(), sourceAddress, selection());
-      site.store(claim.state().next(Role.STANDBY, site.holder(), followed), false);
-      return saved;
+  /// The closed cluster stores it, so that a repeated run compares the same topics.
+  private StandbyState.Source followed(StandbyState own) {
+    StandbyState other = source.state();
+    return own.isPrimary() && Pairing.follows(other, own)
+        ? withSelectionOf(other, own)
+        : own.source();
+  }
+
+  /// A standby's staged records are committed, and may be the only copy.
+  private StagedPoint applyLastPoint(Claim claim) {
+    Staging staging = Staging.toRead(claim.endpoint()) == null ? null : Staging.open(claim);
+    if (staging == null || !(staging.lastPoint() instanceof Staging.Stored stored)) {
+      return StagedPoint.DEFAULT;
     }
+    var replay = new PointReplay(staging, stored, site.topics().values());
+    replay.apply(claim, replay.preview(claim.endpoint()).incomplete());
+    return stored.point();
   }
 
-  private String selection() {
-    StandbyState own = site.state();
-    return (own.role() == Role.STANDBY || !Pairing.follows(source.state(), own)
-            ? own
-            : source.state())
-        .source()
-        .selection();
+  private Map<TopicDivergence, Long> save(
+      Claim claim, List<TopicDivergence> topics, StagedPoint point, @Nullable Path folder) {
+    List<TopicDivergence> diverged = topics.stream().filter(TopicDivergence::hasDiverged).toList();
+    List<TopicDefinition> definitions = diverged.stream().map(TopicDivergence::topic).toList();
+    if (folder == null) {
+      throw new ToolFailure(
+          "%s has records that the primary lacks; './barnabas standby rejoin' saves them"
+              .formatted(definitions.getFirst().name()));
+    }
+    OpenTransactions.of(claim.endpoint(), definitions, point)
+        .end(claim.endpoint(), claim.fence(definitions));
+    Map<TopicDivergence, Long> saved = new LinkedHashMap<>();
+    diverged.forEach(each -> saved.put(each, new UnsentRecords(site, source, each).save(folder)));
+    return saved;
   }
 
-  private List<TopicDivergence> compare() {
-    TopicSelection selection = TopicSelection.parse(selection());
+  private List<TopicDivergence> compare(StandbyState.Source followed, boolean isOfSwitch) {
+    TopicSelection selection = TopicSelection.parse(followed.selection());
     SortedMap<String, TopicDefinition> own = site.topics();
     own.keySet().removeIf(name -> !selection.needs(name));
     // A topic that is only hidden must not count as deleted.
-    source.endpoint().requireVisible("the source's user", own::containsKey);
-    return TopicDivergence.of(site.endpoint(), own, source.endpoint(), source.topics());
+    source.endpoint().requireVisible("the primary's user", own::containsKey);
+    return TopicDivergence.of(site.endpoint(), own, source.endpoint(), source.topics(), isOfSwitch);
   }
 
   /// Whether this cluster has exactly what the source had when it was promoted.
-  private boolean isAtPromotion(List<TopicDivergence> topics) {
-    TopicSelection selection = TopicSelection.parse(selection());
+  private boolean isAtPromotion(List<TopicDivergence> topics, StandbyState.Source followed) {
+    TopicSelection selection = TopicSelection.parse(followed.selection());
     long atSource = source.topics().keySet().stream().filter(selection::needs).count();
     return topics.size() == atSource && topics.stream().allMatch(TopicDivergence::isAtPromotion);
   }
 
   /// With it, the cluster can be promoted again before a copier has run.
   private void storeFirstPoint(Claim claim, List<TopicDivergence> topics) {
-    Staging staging = Staging.open(claim);
+    TakeStandbyPointResponse present = Copier.takePoint(source.endpoint());
+    Map<String, List<Integer>> epochs = new HashMap<>();
+    present
+        .topics()
+        .forEach(
+            each ->
+                epochs.put(
+                    each.name(),
+                    each.partitions().stream().map(PointPartition::leaderEpoch).toList()));
     List<StagedPoint.CoveredTopic> covered =
         topics.stream()
-            .map(each -> new StagedPoint.CoveredTopic(each.topic().topicId(), each.ends()))
+            .map(
+                each ->
+                    new StagedPoint.CoveredTopic(
+                        each.topic().topicId(),
+                        each.ends(),
+                        epochs.getOrDefault(each.topic().name(), List.of())))
             .toList();
+    Staging staging = Staging.open(claim);
     staging.store(
-        new StagedPoint(source.state().sinceMs(), staging.nextOffset(), covered, List.of()),
-        RecordBatch.NONE);
+        StagedPoint.DEFAULT
+            .withTimeMs(source.state().sinceMs())
+            .withFirstOffset(staging.nextOffset())
+            .withTopics(covered)
+            .withIncarnations(present.incarnations()),
+        present.nextProducerId());
   }
 }

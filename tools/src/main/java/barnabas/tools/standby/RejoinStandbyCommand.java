@@ -63,7 +63,7 @@ final class RejoinStandbyCommand implements Callable<Integer> {
       } else if (!execute) {
         for (TopicDivergence each : rejoin.plan()) {
           if (each.hasDiverged()) {
-            print(each.topic().name(), new UnsentRecords(site, source, each).count());
+            print(each, new UnsentRecords(site, source, each).count());
           }
         }
         terminal.println("nothing was changed; add --execute to make this cluster a standby");
@@ -77,7 +77,8 @@ final class RejoinStandbyCommand implements Callable<Integer> {
     }
   }
 
-  private void print(String topic, long unsent) {
+  private void print(TopicDivergence divergence, long unsent) {
+    String topic = divergence.topic().name();
     String file = folder.resolve(topic + ".jsonl").toString();
     String saved =
         unsent == 0
@@ -85,6 +86,13 @@ final class RejoinStandbyCommand implements Callable<Integer> {
             : "%s %s in %s"
                 .formatted(
                     Counts.of(unsent, "unsent record"), execute ? "saved" : "would be saved", file);
+    if (!divergence.isRelated()) {
+      terminal.result(
+          "the primary has deleted %s, or never had it, so it %s deleted here; %s. Load them only if it never had the topic"
+              .formatted(topic, execute ? "is" : "would be", saved.replace("unsent ", "")),
+          Map.of("topic", topic, "savedRecords", unsent, "file", unsent == 0 ? "" : file));
+      return;
+    }
     terminal.result(
         "%s has diverged, and %s copied again; %s"
             .formatted(topic, execute ? "will be" : "would be", saved),

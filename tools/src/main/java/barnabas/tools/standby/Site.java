@@ -1,7 +1,11 @@
 package barnabas.tools.standby;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.StandbyAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
 import barnabas.metadata.config.InternalTopic;
+import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.tools.connection.ConnectionOptions;
@@ -9,7 +13,10 @@ import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.AlterStandbyResponse;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.SqlNames;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.Function;
@@ -47,25 +54,57 @@ record Site(Endpoint endpoint, Function<String, Endpoint> connect, String holder
   /// @throws ToolFailure with PRODUCER_FENCED if the cluster's state is no longer `before`
   Claim claim(StandbyState before, Role role, StandbyState.Source source) {
     StandbyState next = before.next(role, holder, source);
-    store(next, false);
-    return new Claim(this, next, connect.apply(next.clientId()));
+    String principal = store(next, false);
+    return new Claim(this, next, connect.apply(next.clientId()), principal);
   }
 
-  Claim claimAs(Role role) {
-    StandbyState before = state();
-    return claim(before, role, before.source());
+  /// Acts in the cluster's present epoch, and so fences nobody.
+  Claim join(StandbyState present) {
+    return new Claim(this, present, connect.apply(present.clientId()), "");
   }
 
-  /// The same for a command that makes no further change.
+  /// As [#claim], for a command that makes no further change.
   StandbyState setRole(StandbyState before, Role role) {
     StandbyState next = before.next(role, holder, before.source());
     store(next, false);
     return next;
   }
 
-  void store(StandbyState state, boolean validateOnly) {
-    endpoint.<AlterStandbyResponse>ask(
-        (one, reply) -> new StandbyAdmin(one).alter(state.text(), validateOnly, reply));
+  /// @return this command's principal
+  String store(StandbyState state, boolean validateOnly) {
+    return endpoint
+        .<AlterStandbyResponse>ask(
+            (one, reply) -> new StandbyAdmin(one).alter(state.text(), validateOnly, reply))
+        .principal();
+  }
+
+  /// A command that missed a topic or a partition would leave its transactions open.
+  ///
+  /// @throws ToolFailure unless this user sees all topics, and all partitions accept appends
+  void requireWritable() {
+    endpoint.requireVisible("this user", Site::isCopied);
+    Topology cluster = endpoint.describe();
+    SortedMap<String, String> minimums =
+        endpoint.ask(
+            (one, reply) -> one.configs().ofTopics(cluster.topics().keySet(), MinIsr.KEY, reply));
+    List<TopicPartition> lacking = new ArrayList<>();
+    for (Topology.Topic topic : cluster.topics().values()) {
+      int minimum = Integer.parseInt(minimums.getOrDefault(topic.name(), "1").strip());
+      for (int index = 0; index < topic.partitions().size(); index++) {
+        var partition = topic.partitions().get(index);
+        if (partition.leaderId() < 0
+            || partition.inSyncReplicas().size()
+                < MinIsr.effective(minimum, partition.replicas().size())) {
+          lacking.add(new TopicPartition(topic.name(), index));
+        }
+      }
+    }
+    if (!lacking.isEmpty()) {
+      throw new ToolFailure(
+          ErrorCode.NOT_ENOUGH_REPLICAS,
+          "%s lack a leader or replicas in sync; './barnabas cluster' says what to do"
+              .formatted(Notes.list(lacking)));
+    }
   }
 
   /// The topics that a standby copies, if they are selected.

@@ -30,7 +30,6 @@ final class SwitchCommand implements Callable<Integer> {
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
   @Mixin SourceOptions from = new SourceOptions();
-  @Mixin CopierOptions options = new CopierOptions();
   @Mixin KeptGroups kept = new KeptGroups();
 
   @Option(names = "--execute", description = "Swap the roles (default: dry run).")
@@ -50,8 +49,8 @@ final class SwitchCommand implements Callable<Integer> {
     try (Site standby = Site.of(connecting, "", holder, notes);
         Site primary = from.connect(holder, notes)) {
       String address = connecting.given().getOrDefault(ConnectionOptions.SERVERS, "");
-      var switchover = new Switchover(primary, standby, address, options, kept);
-      switchover.check();
+      var switchover = new Switchover(primary, standby, address, kept);
+      var _ = cancel ? switchover.readPair() : switchover.check();
       String winner = cancel ? from.address : address;
       String loser = cancel ? address : from.address;
       List<String> unselected = cancel ? List.of() : switchover.unselectedTopics();

@@ -20,8 +20,7 @@ import java.util.List;
 /// | rejoin | standby | primary |
 ///
 /// @param standbyAddress how the former primary's operator reaches the new one
-record Switchover(
-    Site primary, Site standby, String standbyAddress, CopierOptions options, KeptGroups kept) {
+record Switchover(Site primary, Site standby, String standbyAddress, KeptGroups kept) {
 
   /// Producers are refused only once a round is this short.
   private static final long SHORT_ROUND_MS = 3_000;
@@ -30,8 +29,23 @@ record Switchover(
   private static final int SLOW_ROUNDS_MAX = 10;
   private static final long RETRY_MS = 200;
 
-  /// @throws ToolFailure unless the clusters are a pair whose roles can be swapped, or have been
-  void check() {
+  /// The states of both clusters. Each change of a role names the state that it replaces, so two
+  /// commands can't both act on one reading.
+  record Roles(StandbyState from, StandbyState to) {}
+
+  /// @throws ToolFailure unless the roles can be swapped, or have been
+  Roles check() {
+    Roles roles = readPair();
+    if (!roles.from.role().isCopy()) {
+      new Closing(primary).check();
+      standby.requireWritable();
+      primary.store(roles.from.next(Role.CLOSING, primary.holder(), roles.from.source()), true);
+    }
+    return roles;
+  }
+
+  /// @throws ToolFailure unless the clusters are a pair before, in or after a switch
+  Roles readPair() {
     StandbyState from = primary.state();
     StandbyState to = standby.state();
     Pairing.requireDistinct(from, to);
@@ -40,10 +54,8 @@ record Switchover(
     } else if (from.isPrimary() && (to.isPrimary() || to.role() == Role.PROMOTING)) {
       throw new ToolFailure(
           "the standby was promoted while its source was open; './barnabas standby rejoin' makes the source a standby");
-    } else if (!from.role().isCopy()) {
-      new Closing(primary).check();
-      primary.store(from.next(Role.CLOSING, primary.holder(), from.source()), true);
     }
+    return new Roles(from, to);
   }
 
   /// The primary's topics that are not copied. They stay where they are, and refuse producers.
@@ -53,47 +65,44 @@ record Switchover(
   }
 
   void run() {
-    check();
-    if (standby.state().role().mayBecome(Role.SWITCHING)) {
-      try (Claim claim = standby.claimAs(Role.SWITCHING)) {
-        copyAll(claim);
+    Roles roles = check();
+    if (roles.to.role().mayBecome(Role.SWITCHING)) {
+      try (Claim claim = standby.claim(roles.to, Role.SWITCHING, roles.to.source())) {
+        copyAll(claim, roles.from);
       }
     }
     new Promotion(standby, kept, false).run();
-    if (primary.state().role() != Role.STANDBY) {
+    if (primary.state().role() == Role.CLOSED) {
       new Rejoin(primary, standby, standbyAddress).run(null);
     }
   }
 
   /// Opens the primary again, as long as the promotion has not begun.
   void cancel() {
-    check();
-    StandbyState to = standby.state();
-    if (!to.role().mayBecome(Role.STANDBY) || to.isPrimary()) {
+    Roles roles = readPair();
+    if (!roles.to.role().mayBecome(Role.SWITCHING)) {
       throw new ToolFailure("the promotion has begun, so the switch can only be finished");
     }
-    // This fences a running switch before the primary accepts records again.
-    standby.setRole(to, Role.STANDBY);
-    StandbyState from = primary.state();
-    if (!from.isPrimary()) {
-      primary.setRole(from, Role.PRIMARY);
-    }
+    // A running switch can then neither promote the standby nor close the primary.
+    standby.setRole(roles.to, Role.STANDBY);
+    primary.setRole(roles.from, Role.PRIMARY);
   }
 
-  private void copyAll(Claim claim) {
+  private void copyAll(Claim claim, StandbyState from) {
     Copier copier;
     try {
-      copier = new Copier(primary.endpoint(), claim, options);
+      copier = new Copier(primary.endpoint(), claim);
       catchUp(copier);
     } catch (ToolFailure failure) {
-      if (!Claim.isFenced(failure) && primary.state().isPrimary()) {
+      if (!Claim.isFenced(failure) && from.isPrimary()) {
         standby.setRole(claim.state(), Role.STANDBY);
       }
       throw failure;
     }
-    new Closing(primary).close().close();
+    new Closing(primary).close(from, Rejoin.withSelectionOf(claim.state(), from)).close();
     copier.refreshSettings();
     awaitPoint(copier);
+    copier.warnings().forEach(standby.notes()::add);
     // From here on a cancellation fails, and one that came before makes this fail.
     standby.setRole(claim.state(), Role.PROMOTING);
   }

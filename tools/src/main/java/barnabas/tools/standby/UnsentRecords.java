@@ -3,11 +3,8 @@ package barnabas.tools.standby;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import barnabas.admin.records.CheckedBatches;
-import barnabas.admin.records.PartitionCursor;
 import barnabas.admin.records.RecordJson;
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.record.ControlMarker;
 import barnabas.record.Record;
@@ -16,7 +13,6 @@ import barnabas.tools.output.Json;
 import barnabas.tools.transfer.BatchStream;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.TopicDefinition;
-import barnabas.wire.ErrorCode;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,7 +28,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Finds the committed records of a diverged topic that the source lacks, and saves them in the
@@ -42,33 +37,10 @@ import java.util.function.Predicate;
 /// committed here after that end and aborted by the promotion.
 record UnsentRecords(Site site, Site source, TopicDivergence divergence) {
 
-  private static final int WAIT_MS_MAX = 20_000;
   private static final int DECOMPRESSED_BYTES_MAX = 1 << 30;
 
   /// A promotion writes one marker for each open transaction, directly at the common end.
   private static final int PROMOTION_MARKERS_MAX = 100_000;
-
-  /// Visits all batches of a range, including markers and aborted transactions.
-  static void scan(
-      Endpoint cluster,
-      TopicDefinition topic,
-      TopicPartition partition,
-      BatchStream.Range range,
-      Consumer<RecordBatch> visitor) {
-    PartitionCursor.Source fetches =
-        cluster.source(
-            partition, at -> new CopyAdmin.Position(topic.topicId(), at, -1), false, WAIT_MS_MAX);
-    var cursor = new PartitionCursor(fetches, range.from(), range.until());
-    while (cursor.hasNext()) {
-      CheckedBatches fetched = cursor.next(cluster.fetchBytes());
-      if (fetched.response().isOutOfRange()) {
-        throw new ToolFailure(
-            ErrorCode.OFFSET_NOT_AVAILABLE,
-            partition + ": records were deleted while they were read; run the command again");
-      }
-      fetched.all().stream().filter(each -> each.baseOffset() < range.until()).forEach(visitor);
-    }
-  }
 
   long count() {
     return visit((_, _) -> {});
@@ -128,14 +100,15 @@ record UnsentRecords(Site site, Site source, TopicDivergence divergence) {
   private long visit(BiConsumer<TopicPartition, Record> visitor) {
     TopicDefinition topic = divergence.topic();
     Map<TopicPartition, Long> starts = site.endpoint().startOffsets(topic.partitions());
+    Map<TopicPartition, Long> ends = site.endpoint().endOffsets(topic.partitions());
     var count = new AtomicLong();
     for (TopicPartition partition : topic.partitions()) {
       int index = partition.partition();
       long from =
           Math.max(requireNonNull(starts.get(partition)), divergence.stableEnds().get(index));
-      var range = new BatchStream.Range(from, divergence.ends().get(index), false);
+      var range = new BatchStream.Range(from, requireNonNull(ends.get(partition)), false);
       Predicate<RecordBatch> isUnsent = unsent(partition, range);
-      scan(
+      BatchStream.scan(
           site.endpoint(),
           topic,
           partition,
@@ -202,7 +175,7 @@ record UnsentRecords(Site site, Site source, TopicDivergence divergence) {
   private static Map<Long, NavigableMap<Long, ControlMarker>> markers(
       Endpoint cluster, TopicDefinition topic, TopicPartition partition, BatchStream.Range range) {
     Map<Long, NavigableMap<Long, ControlMarker>> all = new HashMap<>();
-    scan(
+    BatchStream.scan(
         cluster,
         topic,
         partition,

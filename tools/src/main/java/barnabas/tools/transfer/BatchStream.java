@@ -2,12 +2,15 @@ package barnabas.tools.transfer;
 
 import barnabas.admin.records.CheckedBatches;
 import barnabas.admin.records.PartitionCursor;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the visible batches of a partition's range in order. Owned by one thread.
@@ -42,6 +45,27 @@ public final class BatchStream {
             range.readCommitted(),
             WAIT_MS_MAX);
     cursor = new PartitionCursor(source, range.from(), range.until());
+  }
+
+  /// Visits all batches of a range, including markers and aborted transactions.
+  ///
+  /// @throws ToolFailure if retention deletes some meanwhile
+  public static void scan(
+      Endpoint cluster,
+      TopicDefinition topic,
+      TopicPartition partition,
+      Range range,
+      Consumer<RecordBatch> visitor) {
+    PartitionCursor cursor = new BatchStream(cluster, partition, topic.topicId(), range).cursor;
+    while (cursor.hasNext()) {
+      CheckedBatches fetched = cursor.next(cluster.fetchBytes());
+      if (fetched.response().isOutOfRange()) {
+        throw new ToolFailure(
+            ErrorCode.OFFSET_NOT_AVAILABLE,
+            partition + ": records were deleted while they were read; run the command again");
+      }
+      fetched.all().stream().filter(each -> each.baseOffset() < range.until()).forEach(visitor);
+    }
   }
 
   /// The next batch, if none of its records was taken; else null. It may exceed the range.

@@ -5,8 +5,8 @@ import barnabas.client.ConfigAdmin;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
 
 /// Whether a cluster lets everyone use a resource that has no ACL. That is a broker config, which
-/// an import does not copy, and it changes the meaning of the copied ACLs.
-enum DefaultAccess {
+/// is not copied, and it changes the meaning of the copied ACLs.
+public enum DefaultAccess {
   NO_AUTHORIZER,
   ALLOWED,
   DENIED,
@@ -16,12 +16,12 @@ enum DefaultAccess {
   private static final String KEY = "allow.everyone.if.no.acl.found";
 
   /// Notes if clients would lose or gain access by moving to the target.
-  static void compare(ImportContext context) {
-    DefaultAccess here = of(context.target());
+  public static void compare(Endpoint from, Endpoint target, Notes notes) {
+    DefaultAccess here = of(target);
     if (here != ALLOWED && here != DENIED) {
       return;
     }
-    DefaultAccess source = of(context.source());
+    DefaultAccess source = of(from);
     if (source == here || (source == NO_AUTHORIZER && here == ALLOWED)) {
       return;
     }
@@ -31,11 +31,9 @@ enum DefaultAccess {
           case ALLOWED, DENIED -> "the source has " + (source == ALLOWED) + ", so";
           case UNKNOWN -> "the source does not tell its value; if that differs,";
         };
-    context
-        .notes()
-        .add(
-            "%s is %b here, and %s clients will %s access to resources without an ACL"
-                .formatted(KEY, here == ALLOWED, cause, here == ALLOWED ? "gain" : "lose"));
+    notes.add(
+        "%s is %b here, and %s clients will %s access to resources without an ACL"
+            .formatted(KEY, here == ALLOWED, cause, here == ALLOWED ? "gain" : "lose"));
   }
 
   private static DefaultAccess of(Endpoint cluster) {

@@ -88,7 +88,7 @@ record DryRun(ImportContext context, ImportPlan plan) {
     Notes notes = context.notes();
     plan.noteSkipped(notes, Set.of());
     noteUsers(context);
-    DefaultAccess.compare(context);
+    DefaultAccess.compare(context.source(), context.target(), context.notes());
     List<String> queues =
         groups.stream().filter(GroupOffsets::isQueue).map(GroupOffsets::group).toList();
     if (!queues.isEmpty()) {

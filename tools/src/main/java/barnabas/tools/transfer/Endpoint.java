@@ -4,7 +4,6 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.records.PartitionCursor;
 import barnabas.admin.text.ToolFailure;
-import barnabas.auth.PlainClient;
 import barnabas.client.Admin;
 import barnabas.client.ClusterAdmin;
 import barnabas.client.CopyAdmin;
@@ -296,13 +295,6 @@ public final class Endpoint implements AutoCloseable {
 
   public long monotonicMs() {
     return admin.loop().nanos() / 1_000_000;
-  }
-
-  /// The name of its password login; null if it has none.
-  public @Nullable String userName() {
-    return BlockingAdmin.passwordLogin(admin.mechanism()) instanceof PlainClient own
-        ? own.user()
-        : null;
   }
 
   /// Waits, with the connections open.

@@ -63,7 +63,7 @@ public final class ImportCommand implements Callable<Integer> {
         throw new ToolFailure("there is no topic to import");
       }
       DryRun.noteUsers(context);
-      DefaultAccess.compare(context);
+      DefaultAccess.compare(context.source(), context.target(), context.notes());
       try (var run = new ImportRun(context)) {
         if (once) {
           run.catchUp();

@@ -39,7 +39,11 @@ public final class TargetTopics {
 
   private static final ConfigCatalogue CATALOGUE = ConfigCatalogue.load();
   private static final Set<String> IMPORT_KEYS =
-      Set.of(TopicSettings.IMPORT_SOURCE, TopicSettings.FORMER_IDS, StandbyState.SOURCE_TOPIC_ID);
+      Set.of(
+          TopicSettings.IMPORT_SOURCE,
+          TopicSettings.FORMER_IDS,
+          StandbyState.SOURCE_TOPIC_ID,
+          StandbyState.DIVERGENCE);
   private static final long POLL_MS = 50;
   private static final int POLLS_MAX = 600;
 

@@ -85,7 +85,6 @@ class FollowCommandTest extends StandbyFixture {
       each.input(each.address, "users add admin").done();
     }
     west.input("secret", "users add monitor").done();
-    west.input("secret", "users add stray").done();
     west.run("acls add --user monitor --operation describe --cluster").done();
     east.input("secret", "users add alice").done();
     east.input("secret", "users add bob").done();
@@ -94,13 +93,15 @@ class FollowCommandTest extends StandbyFixture {
     east.run("quotas set --user alice producer_byte_rate=1000").done();
     east.run("quotas set --user bob producer_byte_rate=1000").done();
     Map<String, ByteBuffer> own = keys(west);
-    standby(west, "follow --once --keep-users monitor").done();
+    assertThat(standby(west, "follow --once").refused()).contains("User:monitor", "--keep-user");
+    standby(west, "follow --once --keep-user monitor").done();
+    west.input("secret", "users add stray").done();
 
     east.input("changed", "users password alice").done();
     east.run("users remove bob").done();
     east.run("acls remove --user bob").done();
     east.run("quotas delete --user bob producer_byte_rate").done();
-    standby(west, "follow --once --keep-users monitor").done();
+    copyTo(west);
 
     assertThat(keys(west))
         .isEqualTo(
@@ -184,6 +185,43 @@ class FollowCommandTest extends StandbyFixture {
       third.produce("own", "a:1");
     }
     assertThat(west.records("orders")).containsExactly("a:1");
+  }
+
+  @Test
+  void aTopicThatARolledBackSourceLacksIsKeptUntilARejoinHasSavedIt() throws Exception {
+    east.produce("idle", "a:1");
+    copyTo(west);
+    east.copyFolders();
+    east.produce("later", "a:only here");
+    copyTo(west);
+    east.rollBack();
+
+    assertThat(standby(west, "follow --once").err()).contains("lacks later", "standby rejoin");
+
+    assertThat(west.records("later")).containsExactly("a:only here");
+    standby(west, "rejoin --execute --save " + folder).done();
+    assertThat(folder.resolve("later.jsonl")).content().contains("only here");
+  }
+
+  @Test
+  void aNewCopierRepairsOffsetsThatWereChangedOnTheStandby() {
+    east.produce("orders", "a:1", "b:2");
+    east.produce("other", "a:1");
+    east.run("consume orders --group g -n 1").done();
+    copyTo(west);
+    west.run("consume orders other --group g").done();
+
+    copyTo(west);
+
+    assertThat(offsets(west, "g")).isEqualTo(Map.of("orders-0", 1L));
+  }
+
+  @Test
+  void aStandbyRefusesABackup() {
+    copyTo(west);
+
+    assertThat(west.run("backup " + folder.resolve("backups")).refused())
+        .contains("refuses backups");
   }
 
   @Test

@@ -98,7 +98,7 @@ final class PointModel {
         .endOffsets(TopicDefinition.partitionsOf(topics.values()))
         .forEach(
             (partition, end) ->
-                UnsentRecords.scan(
+                BatchStream.scan(
                     endpoint,
                     topics.get(partition.topic()),
                     partition,

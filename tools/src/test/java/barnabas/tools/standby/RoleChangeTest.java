@@ -3,6 +3,7 @@ package barnabas.tools.standby;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.image.StandbyState.Role;
 import barnabas.tools.backup.TestCluster;
 import barnabas.wire.Uuid;
 import java.io.IOException;
@@ -12,8 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
 class RoleChangeTest extends StandbyFixture {
 
   @Test
@@ -88,6 +93,66 @@ class RoleChangeTest extends StandbyFixture {
     assertThat(east.records("orders"))
         .containsExactly("a:sent", "d:later", "b:unsent", "tombstone:null");
     assertThat(east.endpoint().describe().topic("quiet").id()).isEqualTo(quietId);
+  }
+
+  @Test
+  void recordsThatHaveReplacedCopiedOnesOnTheOldPrimaryAreSavedToo() throws Exception {
+    east.produce("orders", "a:common");
+    copyTo(west);
+    east.copyFolders();
+    east.produce("orders", "b:copied");
+    copyTo(west);
+    promote(west);
+    east.rollBack();
+    east.produce("orders", "c:replacement");
+    east.produce("orders", "d:later");
+
+    standby(east, "rejoin --execute --save " + folder).done();
+
+    assertThat(folder.resolve("orders.jsonl"))
+        .content()
+        .contains("replacement", "later")
+        .doesNotContain("common");
+  }
+
+  @Test
+  void aTransactionThatTheSourceHasLostIsSavedWhole() throws Exception {
+    east.produce("orders", "a:common");
+    copyTo(west);
+    try (var client = east.client();
+        var producer = client.producer(Map.of("transactional.id", "t"))) {
+      producer.initTransactions().join();
+      producer.begin().join();
+      producer.send("orders", "b", "first half").join();
+      east.copyFolders();
+      producer.send("orders", "c", "second half").join();
+      producer.commit().join();
+    }
+    copyTo(west);
+    east.rollBack();
+
+    standby(west, "rejoin --execute --save " + folder).done();
+
+    assertThat(folder.resolve("orders.jsonl"))
+        .content()
+        .contains("first half", "second half")
+        .doesNotContain("common");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CLOSING", "CLOSED"})
+  void aClosedPrimaryIsOpenedWithoutItsStandby(Role role) {
+    east.produce("orders", "a:1");
+    copyTo(west);
+    var site = new Site(east.endpoint(), null, "switch", null);
+    site.setRole(site.setRole(site.state(), Role.CLOSING), role);
+    west.close();
+
+    assertThat(east.run("standby promote --execute").refused()).contains("--force opens this one");
+    east.run("standby promote --force --execute").done();
+
+    east.produce("orders", "b:2");
+    assertThat(east.records("orders")).containsExactly("a:1", "b:2");
   }
 
   @Test

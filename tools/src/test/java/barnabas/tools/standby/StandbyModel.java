@@ -150,11 +150,7 @@ final class StandbyModel {
     Function<SimulatedCommand, Switchover> switchover =
         command ->
             new Switchover(
-                command.site(from, ""),
-                command.site(to, ""),
-                to.address(),
-                new CopierOptions(),
-                new KeptGroups());
+                command.site(from, ""), command.site(to, ""), to.address(), new KeptGroups());
     if (random.chance(30)) {
       attempt(to, 1 + random.upTo(120), command -> switchover.apply(command).run());
       attempt(to, Long.MAX_VALUE, command -> switchover.apply(command).cancel());
@@ -309,8 +305,7 @@ final class StandbyModel {
               new Following(
                   own.site(to, Following.HOLDER_PREFIX),
                   own.endpoint(from, "copier"),
-                  new StandbyState.Source("", from.address(), ""),
-                  new CopierOptions(),
+                  new StandbyState.Source("", from.address(), "", ""),
                   line -> say(own, line));
         }
         return following.step();

@@ -24,9 +24,9 @@ class StandbyMutants {
     "tools.standby.PartitionFollower, needsPoint, promotesAStateOfTheSource, 0",
     "tools.standby.PartitionFollower, isLacking, promotesAStateOfTheSource, 0",
     "tools.standby.FollowedGroups, commit, promotesAStateOfTheSource, 0",
-    "tools.standby.Promotion, isLater, promotesAStateOfTheSource, 0",
+    "tools.standby.OpenTransactions, isNextOfProducer, promotesAStateOfTheSource, 0",
     "tools.standby.Promotion, applyPoint, promotesAStateOfTheSource, 0",
-    "tools.standby.Promotion, endTransactions, promotesAStateOfTheSource, 0",
+    "tools.standby.OpenTransactions, end, promotesAStateOfTheSource, 0",
     "broker.api.standby.StandbyGate, refuses, survivesFailOverRejoinAndSwitch, 0",
     "tools.standby.Closing, endTransactions, survivesFailOverRejoinAndSwitch, 0"
   })

@@ -152,8 +152,7 @@ record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long i
     var bounds =
         new HoldPosition.LogOffsets(
             partition.startOffset(),
-            Math.max(
-                log.purgedOffset(), partition.leadership().remote().compaction().purgedOffset()),
+            partition.purgedOffset(),
             log.endOffset(),
             partition.leadership().inSync().contains(owner.links().nodeId()));
     offsets.forEach(each -> each.update(partition, log, bounds));

@@ -56,8 +56,9 @@ public record PointAnswers(
         .withMetadataIndex(imageIndex)
         .withIncarnations(
             image.brokers().values().stream()
-                .mapToLong(each -> each.incarnationId().hashCode())
-                .sum())
+                .filter(each -> !each.fenced())
+                .map(each -> (long) each.incarnationId().hashCode())
+                .toList())
         .withNextProducerId(image.nextProducerId())
         .withTopics(topics)
         .withCommits(commits());
@@ -82,9 +83,7 @@ public record PointAnswers(
   }
 
   private static int replacedBeforeEpoch(PartitionState state) {
-    return RecoveredImage.isRecoveryBetween(0, state.leaderEpoch())
-        ? state.leaderEpoch()
-        : Math.max(0, state.uncleanEpoch());
+    return Math.max(RecoveredImage.firstEpochOfRecovery(state.leaderEpoch()), state.uncleanEpoch());
   }
 
   private static Map<PartitionId, LogEnd> ofLeaders(List<LogEnd> all, ClusterImage image) {

@@ -22,7 +22,6 @@ import barnabas.metadata.image.ImageEvents;
 import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.Requester;
 import barnabas.metadata.image.StandbyState;
-import barnabas.metadata.image.TierConfigs;
 import barnabas.metadata.image.Topic;
 import barnabas.metadata.image.TopicRules;
 import barnabas.metadata.schema.ConfigSet;
@@ -218,11 +217,10 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
   /// `segment.ms` would switch off compaction, and retention would then delete the service's state.
   /// Nor does such a tool know the hold that its table has got by default.
   private static boolean survivesReplacement(ConfigResource resource, String key) {
-    return TierConfigs.isClusterState(key)
-        || key.equals(Configs.BACKUP_LAST_MS)
+    return Configs.isClusterState(key)
         || key.equals(Holds.OF_TABLE)
-        || key.equals(StandbyState.KEY)
         || key.equals(StandbyState.SOURCE_TOPIC_ID)
+        || key.equals(StandbyState.DIVERGENCE)
         || (resource.kind() == ConfigResource.Kind.TOPIC
             && (resource.name().equals(InternalTopic.SCHEMAS)
                 || InternalTopic.isOfService(resource.name())));

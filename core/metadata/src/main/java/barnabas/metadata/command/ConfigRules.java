@@ -113,8 +113,8 @@ final class ConfigRules {
 
   /// A topic of a standby's own would take a name that its source may need.
   private static Verdict standby(ClusterImage image, String topic, Map<String, String> set) {
-    if (set.containsKey(StandbyState.SOURCE_TOPIC_ID)) {
-      return Features.check(image, Features.STANDBY_LEVEL, StandbyState.SOURCE_TOPIC_ID);
+    if (set.containsKey(StandbyState.SOURCE_TOPIC_ID) || set.containsKey(StandbyState.DIVERGENCE)) {
+      return Features.check(image, Features.STANDBY_LEVEL, "A standby's topic");
     }
     boolean isOwn = InternalTopic.named(topic) == null && !topic.equals(StandbyState.STAGING_TOPIC);
     return isOwn && image.topic(topic) == null && !StandbyState.of(image).isPrimary()

@@ -277,18 +277,21 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
               .toList();
       entries.add(entry(brokerKey(name), synonyms, false));
     }
-    entries.removeIf(
-        each ->
-            isOfBackups(each.key().name())
-                || each.key().name().equals(StandbyState.KEY)
-                || each.key().name().startsWith(TierConfigs.STORE_ID));
+    entries.removeIf(each -> isHiddenState(each.key().name()));
     return entries;
   }
 
-  /// Whether a config of all brokers records this cluster's backups. It is neither shown nor
-  /// copied.
-  public static boolean isOfBackups(String key) {
-    return key.equals(BACKUP_MARKS) || key.equals(BACKUP_LAST_MS);
+  /// Whether a config of all brokers is the cluster's own state. It is not copied to another
+  /// cluster, and stays when a client replaces all configs.
+  public static boolean isClusterState(String key) {
+    return isHiddenState(key) || key.startsWith(Predecessors.KEY);
+  }
+
+  private static boolean isHiddenState(String key) {
+    return key.equals(BACKUP_MARKS)
+        || key.equals(BACKUP_LAST_MS)
+        || key.equals(StandbyState.KEY)
+        || key.startsWith(TierConfigs.STORE_ID);
   }
 
   private static ConfigEntry entry(ConfigKey key, List<Synonym> synonyms, boolean readOnly) {

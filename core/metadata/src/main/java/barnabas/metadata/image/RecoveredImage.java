@@ -85,6 +85,11 @@ public final class RecoveredImage {
     return earlierEpoch / EPOCH_SKIP < laterEpoch / EPOCH_SKIP;
   }
 
+  /// No leader epoch before the last recovery is this high; 0 if there was none before `epoch`.
+  public static int firstEpochOfRecovery(int epoch) {
+    return epoch / EPOCH_SKIP * EPOCH_SKIP;
+  }
+
   /// The replicas that have all committed records, as far as this state knows.
   public static List<Integer> complete(PartitionState partition) {
     return partition.replicas().stream()

@@ -25,15 +25,21 @@ public record StandbyState(
   /// The config of a topic that names the topic which it follows.
   public static final String SOURCE_TOPIC_ID = "standby.source.topic.id";
 
+  /// The config of a topic that says why its source's log no longer continues it.
+  public static final String DIVERGENCE = "standby.divergence";
+
+  /// The text of a topic's id.
+  public static final String TOPIC_ID_PATTERN = "[\\w-]{22}";
+
   /// The topic with the points, and with what waits for a point.
   public static final String STAGING_TOPIC = "_barnabas_standby";
 
   /// The state of a cluster that has never had a standby or been one.
   public static final StandbyState NONE =
-      new StandbyState(Role.PRIMARY, 0, "", "", 0, new Source("", "", ""), "");
+      new StandbyState(Role.PRIMARY, 0, "", "", 0, new Source("", "", "", ""), "");
 
   private static final String CLIENT_ID_PREFIX = "barnabas-standby-";
-  private static final int LINES = 9;
+  private static final int LINES = 10;
   private static final int TROUBLE_CHARS_MAX = 1_000;
 
   /// The roles. All but [#PRIMARY] refuse producers, and keep tables, SQL and connectors off.
@@ -55,7 +61,7 @@ public record StandbyState(
           || switch (this) {
             case PRIMARY -> next == CLOSING || next == STANDBY;
             case CLOSING -> next == CLOSED || next == PRIMARY;
-            case CLOSED -> next == STANDBY || next == PRIMARY;
+            case CLOSED -> next == STANDBY || next == PRIMARY || next == PROMOTING;
             case STANDBY -> next == SWITCHING || next == PROMOTING || next == CLOSED;
             case SWITCHING -> next == STANDBY || next == PROMOTING;
             case PROMOTING -> next == PRIMARY;
@@ -95,7 +101,8 @@ public record StandbyState(
   /// @param id its [StandbyState#id]
   /// @param address its brokers, as the operator has named them
   /// @param selection the options that select the topics; empty for all
-  public record Source(String id, String address, String selection) {}
+  /// @param options the copier's other options
+  public record Source(String id, String address, String selection, String options) {}
 
   public StandbyState {
     trouble = trouble.substring(0, Math.min(trouble.length(), TROUBLE_CHARS_MAX));
@@ -122,8 +129,8 @@ public record StandbyState(
         lines[2],
         lines[3],
         Long.parseLong(lines[4]),
-        new Source(lines[5], lines[6], lines[7]),
-        lines[8]);
+        new Source(lines[5], lines[6], lines[7], lines[8]),
+        lines[9]);
   }
 
   public String text() {
@@ -137,6 +144,7 @@ public record StandbyState(
             source.id,
             source.address,
             source.selection,
+            source.options,
             trouble);
     return String.join(
         "\n", lines.stream().map(each -> each.toString().replace('\n', ' ')).toList());

@@ -24,12 +24,6 @@ public record TierConfigs(Configs configs, ClusterImage image, Map<String, Strin
   /// The value of a local retention that equals the total one.
   private static final long AS_TOTAL = -2;
 
-  /// Whether a config of all brokers says where this cluster's objects are. It is not copied to
-  /// other clusters, and stays when a client replaces all configs.
-  public static boolean isClusterState(String key) {
-    return key.startsWith(STORE_ID) || key.startsWith(Predecessors.KEY);
-  }
-
   /// Whether an existing topic is tiered.
   public static boolean isEnabled(ClusterImage image, String topic) {
     return isTrue(image.configs(ConfigResource.topic(topic)), ENABLE);

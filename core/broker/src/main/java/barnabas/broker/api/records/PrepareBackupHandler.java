@@ -13,6 +13,7 @@ import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.Features;
+import barnabas.metadata.image.StandbyState;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.PrepareBackupRequest;
 import barnabas.wire.PrepareBackupResponse;
@@ -44,6 +45,11 @@ record PrepareBackupHandler(Shard shard, ControllerClient controller) implements
     Verdict level = Features.check(shard.image(), Features.IMPORT_LEVEL, "A backup");
     if (level.refused()) {
       context.fail(level.code(), String.valueOf(level.message()));
+      return;
+    }
+    if (!shard.settings().standby().isPrimary()) {
+      // Its markers have the source's times, and its groups' offsets its own.
+      context.fail(ErrorCode.POLICY_VIOLATION, StandbyState.refusal("backups"));
       return;
     }
     if (request.finished()) {

@@ -47,11 +47,13 @@ record AlterStandbyHandler(Shard shard, ControllerClient controller) implements 
   }
 
   private static void answer(RequestContext context, Verdict verdict) {
-    context.answer(new AlterStandbyResponse(0, verdict.code().code(), verdict.message()));
+    context.answer(
+        new AlterStandbyResponse(
+            0, verdict.code().code(), verdict.message(), context.session().principal().toString()));
   }
 
   @Override
   public ResponseMessage failure(Reader body, short version, ErrorCode error, String message) {
-    return new AlterStandbyResponse(0, error.code(), message);
+    return new AlterStandbyResponse(0, error.code(), message, "");
   }
 }

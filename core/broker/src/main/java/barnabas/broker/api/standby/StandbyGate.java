@@ -30,10 +30,21 @@ public final class StandbyGate {
     } else if (epoch < 0 && !state.isPrimary() && changesLogs(key)) {
       context.fail(
           ErrorCode.POLICY_VIOLATION, StandbyState.refusal("changes of its topics and records"));
+    } else if (epoch < 0 && state.role() == StandbyState.Role.CLOSED && changesCopiedState(key)) {
+      context.fail(ErrorCode.POLICY_VIOLATION, StandbyState.refusal("changes during a switch"));
     } else {
       return false;
     }
     return true;
+  }
+
+  /// After the last point of a switch, such a change would be acknowledged and then undone.
+  private static boolean changesCopiedState(ApiKey key) {
+    return key == ApiKey.OFFSET_COMMIT
+        || key == ApiKey.CREATE_ACLS
+        || key == ApiKey.DELETE_ACLS
+        || key == ApiKey.ALTER_USER_SCRAM_CREDENTIALS
+        || key == ApiKey.ALTER_CLIENT_QUOTAS;
   }
 
   /// The partitions refuse producers, and the controller refuses new topics.
