@@ -163,7 +163,7 @@ final class PointModel {
     return records;
   }
 
-  private static PointPartition at(TakeStandbyPointResponse point, TopicPartition partition) {
+  static PointPartition at(TakeStandbyPointResponse point, TopicPartition partition) {
     return point.topics().stream()
         .filter(each -> each.name().equals(partition.topic()))
         .map(each -> each.partitions().get(partition.partition()))

@@ -11,6 +11,7 @@ import barnabas.link.Peer;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.quorum.Discovery;
 import barnabas.quorum.QuorumSettings;
@@ -21,6 +22,7 @@ import barnabas.world.Network;
 import barnabas.world.Outcome;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,9 +42,15 @@ final class SimulatedCluster {
 
   private final SimWorld world;
   private final Set<SimNode> running = new HashSet<>();
-  private final Set<SimNode> serving = new HashSet<>();
+  private final Map<SimNode, Node> serving = new LinkedHashMap<>();
+  private final Map<String, String> settings;
 
   SimulatedCluster(SimWorld world, String name, int count) {
+    this(world, name, count, Map.of());
+  }
+
+  SimulatedCluster(SimWorld world, String name, int count, Map<String, String> settings) {
+    this.settings = settings;
     this.world = world;
     this.name = name;
     for (int id = 1; id <= count; id++) {
@@ -60,6 +68,10 @@ final class SimulatedCluster {
     assertThat(world.runUntil(() -> serving.size() == machines.size(), 120_000))
         .as("%s serves", name)
         .isTrue();
+  }
+
+  ClusterImage image() {
+    return serving.values().iterator().next().image();
   }
 
   boolean isWhole() {
@@ -85,7 +97,7 @@ final class SimulatedCluster {
           running.remove(machine);
           serving.remove(machine);
         });
-    node.start(Outcome.of(_ -> serving.add(machine), SimulatedCluster::fail));
+    node.start(Outcome.of(_ -> serving.put(machine, node), SimulatedCluster::fail));
   }
 
   private static void fail(Throwable cause) {
@@ -94,7 +106,7 @@ final class SimulatedCluster {
 
   private NodeSettings settings(int id) {
     String replicas = Integer.toString(machines.size());
-    SortedMap<String, String> fixed = new TreeMap<>();
+    SortedMap<String, String> fixed = new TreeMap<>(settings);
     fixed.put("node.id", Integer.toString(id));
     fixed.put("default.replication.factor", replicas);
     fixed.put("offsets.topic.num.partitions", "2");

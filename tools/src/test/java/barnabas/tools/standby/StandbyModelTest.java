@@ -7,12 +7,14 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs [StandbyModel] and [PointModel]. `-Dbarnabas.seeds=` and `-Dbarnabas.firstSeed=` select the
 /// seeds.
+@Tag("slow")
 class StandbyModelTest {
   @TempDir Path folder;
 

@@ -18,16 +18,14 @@ class StandbyMutants {
   /// @param firstSeed one that has revealed the mutant; later ones are tried if it no longer does
   @ParameterizedTest
   @CsvSource({
-    "coordinator.transaction.DecisionPause, holds, pointsAreStatesOfTheSource, 0",
+    "coordinator.transaction.DecisionPause, holds, pointsAreStatesOfTheSource, 2",
     "coordinator.transaction.DecisionPause, addMissingMarkers, pointsAreStatesOfTheSource, 0",
-    "broker.standby.PointAnswers, isDeposed, pointsAreStatesOfTheSource, 0",
     "tools.standby.PartitionFollower, needsPoint, promotesAStateOfTheSource, 0",
-    "tools.standby.PartitionFollower, isLacking, promotesAStateOfTheSource, 0",
+    "tools.standby.PartitionFollower, isLacking, promotesAStateOfTheSource, 2",
     "tools.standby.FollowedGroups, commit, promotesAStateOfTheSource, 0",
     "tools.standby.OpenTransactions, isNextOfProducer, promotesAStateOfTheSource, 0",
-    "tools.standby.Promotion, applyPoint, promotesAStateOfTheSource, 0",
+    "tools.standby.Promotion, applyPoint, promotesAStateOfTheSource, 17",
     "tools.standby.OpenTransactions, end, promotesAStateOfTheSource, 0",
-    "broker.api.standby.StandbyGate, refuses, survivesFailOverRejoinAndSwitch, 0",
     "tools.standby.Closing, endTransactions, survivesFailOverRejoinAndSwitch, 0"
   })
   void aModelRevealsAMissingSafeguard(String type, String method, String test, long firstSeed)
@@ -42,5 +40,19 @@ class StandbyMutants {
       own.set(tests, folder.resolve(Long.toString(seed)));
     } while (!Mutant.fails(tests, test, seed++));
     System.out.printf("%s.%s: seed %d%n", type, method, seed - 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "broker.api.standby.StandbyGate, refuses, aCommandOfAnEarlierEpochChangesNothing",
+    "broker.api.standby.StandbyGate, changesCopiedState, aClosedClusterAcknowledgesNoCommitThatItsSuccessorWouldLack",
+    "broker.standby.PointAnswers, isDeposed, aPointHasNoEndFromALeaderThatWasDeposedMeanwhile"
+  })
+  void aTestOfRolesRevealsAMissingSafeguard(String type, String method, String test)
+      throws Exception {
+    Object tests = new Mutant(type, method).create(StandbyRoleTest.class);
+
+    assertThat(Mutant.fails(tests, "createTopics")).isFalse();
+    assertThat(Mutant.fails(tests, test)).isTrue();
   }
 }
