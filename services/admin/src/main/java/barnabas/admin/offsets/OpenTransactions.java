@@ -4,8 +4,10 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
+import barnabas.client.StandbyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
+import barnabas.metadata.image.StandbyState;
 import barnabas.wire.DescribeProducersResponse.ProducerState;
 import barnabas.wire.DescribeTransactionsResponse.TransactionState;
 import barnabas.wire.ErrorCode;
@@ -118,9 +120,22 @@ public final class OpenTransactions {
   public List<OpenTransaction> hanging(List<OpenTransaction> candidates) {
     List<OpenTransaction> orphans =
         candidates.stream().filter(open -> owner(open) == null).toList();
+    if (!orphans.isEmpty() && isCopy()) {
+      throw new ToolFailure(
+          "this cluster is a standby, whose open transactions the primary ends; look for hanging ones there");
+    }
     return in(orphans.stream().map(OpenTransaction::partition).distinct().toList()).stream()
         .filter(now -> orphans.stream().anyMatch(now::isSame))
         .toList();
+  }
+
+  private boolean isCopy() {
+    String state =
+        admin.askUnless(
+            List.of(ErrorCode.UNSUPPORTED_VERSION, ErrorCode.CLUSTER_AUTHORIZATION_FAILED),
+            "",
+            (one, reply) -> new StandbyAdmin(one).describe(reply));
+    return StandbyState.parse(state).role().isCopy();
   }
 
   /// The transactional id whose coordinator is going to end it, or null.

@@ -13,7 +13,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,8 +44,14 @@ class StandbyServicesTest {
       assertThat(west.cli().attempt(follow + " --exclude _barnabas_sql_progress").output())
           .contains("select all or none of '_barnabas_sql*'");
 
-      west.cli().run(follow);
+      try (var producer = transactionalProducer(east.broker)) {
+        producer.initTransactions();
+        producer.beginTransaction();
+        producer.send(new ProducerRecord<>("lines", "1")).get();
+        west.cli().run(follow);
+      }
 
+      assertThat(west.cli().attempt("transactions find-hanging").output()).contains(REASON);
       assertThat(west.cli().run("schemas list")).contains("n-value");
       assertThat(west.cli().attempt("schemas register m-value " + schema).output())
           .contains(REASON);
@@ -76,6 +86,13 @@ class StandbyServicesTest {
       west.cli().run("standby promote --execute");
       addLineAndExpectAll(west);
     }
+  }
+
+  private static KafkaProducer<String, String> transactionalProducer(Broker broker) {
+    return new KafkaProducer<>(
+        Map.of("bootstrap.servers", broker.address(), "transactional.id", "open"),
+        new StringSerializer(),
+        new StringSerializer());
   }
 
   private void startServices(Region region) throws IOException {
