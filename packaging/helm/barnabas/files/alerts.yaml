@@ -23,6 +23,13 @@ groups:
           severity: warning
         annotations:
           description: 'The cluster''s health has the problem {{ $labels.kind }} of {{ $labels.subject }}. `barnabas cluster` shows its cause and the fix'
+      - alert: BarnabasStandbyBehind
+        expr: 'barnabas_standby_point_age_seconds > 60'
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          description: 'A promotion of this standby would lose the records of the last {{ $value | humanizeDuration }}. `barnabas standby status` shows why'
       - alert: BarnabasGroupEndangered
         expr: 'barnabas_group_endangered > 0'
         for: 5m

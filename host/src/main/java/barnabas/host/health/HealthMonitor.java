@@ -10,8 +10,10 @@ import barnabas.host.os.HostMeter;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.PartitionState;
+import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.Topic;
 import barnabas.wire.DescribeActivityResponse;
+import barnabas.wire.DescribeActivityResponse.StandbyRow;
 import barnabas.wire.DescribeClusterResponse.DescribeClusterBroker;
 import barnabas.wire.DescribeQuorumResponse;
 import barnabas.wire.Problem;
@@ -42,6 +44,7 @@ public final class HealthMonitor {
   private final Loop quorumLoop;
   private final Work work;
   private volatile List<Problem> problems = List.of();
+  private volatile List<HostMeter.CounterReading> ofStandby = List.of();
   private boolean busy;
 
   private HealthMonitor(
@@ -82,7 +85,9 @@ public final class HealthMonitor {
       DescribeQuorumResponse quorum) {
     try {
       long nowMs = System.currentTimeMillis();
-      List<Problem> found = find(activity.get(), nowMs);
+      DescribeActivityResponse sample = activity.get();
+      ofStandby = standbyMetrics(image, sample);
+      List<Problem> found = find(sample, nowMs);
       found.addAll(ClusterProblems.of(snapshot(image, quorum)));
       problems = ClusterHealth.merge(found, key -> starts.of(key, nowMs));
       starts.keep(problems);
@@ -135,9 +140,21 @@ public final class HealthMonitor {
         image.clusterId(), QuorumSnapshot.of(quorum), brokers, new TreeSet<>(), partitions);
   }
 
+  private static List<HostMeter.CounterReading> standbyMetrics(
+      ClusterImage image, DescribeActivityResponse sample) {
+    String label = StandbyState.of(image).role().label();
+    var role = new HostMeter.CounterReading("standby_role", List.of("role", label), 1);
+    if (sample.standby() instanceof StandbyRow row && row.pointMs() >= 0) {
+      long seconds = Math.ceilDiv(row.pointAgeMs(), 1_000);
+      return List.of(
+          role, new HostMeter.CounterReading("standby_point_age_seconds", List.of(), seconds));
+    }
+    return List.of(role);
+  }
+
   private List<HostMeter.CounterReading> metrics() {
     List<Problem> present = problems;
-    List<HostMeter.CounterReading> readings = new ArrayList<>();
+    List<HostMeter.CounterReading> readings = new ArrayList<>(ofStandby);
     for (String severity : List.of("critical", "warning")) {
       long count = present.stream().filter(each -> each.kind().severity().equals(severity)).count();
       readings.add(new HostMeter.CounterReading("problems", List.of("severity", severity), count));

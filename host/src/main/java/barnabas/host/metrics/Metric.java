@@ -23,6 +23,10 @@ enum Metric {
       METER_GAUGE,
       "kind severity subject",
       "When a problem of the cluster's health began, in Unix time; at most 20 of each kind."),
+  STANDBY_ROLE(METER_GAUGE, "role", "The cluster's role, such as primary or standby: 1."),
+  STANDBY_POINT_AGE_SECONDS(
+      METER_GAUGE,
+      "The age of a standby's last point at the last check of the health; on one broker, and only with a point."),
   TOPICS(GAUGE, "Topics in the cluster."),
   TOPIC_IN_BYTES(COUNTER, "topic", "Bytes of record batches appended, as stored on disk."),
   TOPIC_IN_RECORDS(COUNTER, "topic", "Records that were appended."),

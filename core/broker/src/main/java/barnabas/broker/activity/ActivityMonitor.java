@@ -55,6 +55,7 @@ public final class ActivityMonitor {
   private final Loop loop;
   private final Work work;
   private final NodeMonitors monitors;
+  private final StandbyMonitor standby;
   private final List<Disk> disks;
   private final NodeProcess process;
   private final ToIntFunction<Shard> connections;
@@ -82,6 +83,7 @@ public final class ActivityMonitor {
     this.loop = shard.loop();
     this.work = work;
     this.monitors = monitors;
+    this.standby = new StandbyMonitor(shard);
     this.disks = List.copyOf(disks);
     this.process = process;
     this.connections = connections;
@@ -251,11 +253,15 @@ public final class ActivityMonitor {
     }
 
     private void read(SampleScope scope, LagReport lag) {
+      standby.read(role -> read(scope, lag, role));
+    }
+
+    private void read(SampleScope scope, LagReport lag, StandbyMonitor.Reading role) {
       long atMs = nowMs(loop);
       ResultCollector.<Shard, ShardReading>all(
           shard.shards(),
           (other, answer) -> readShard(other, scope, answer),
-          shards -> compute(atMs, scope, shards, lag));
+          shards -> compute(atMs, scope, shards, lag, role));
     }
 
     private void readShard(Shard other, SampleScope scope, Consumer<ShardReading> answer) {
@@ -270,7 +276,12 @@ public final class ActivityMonitor {
                   found -> other.query(shard, () -> answer.accept(found))));
     }
 
-    private void compute(long atMs, SampleScope scope, List<ShardReading> shards, LagReport lag) {
+    private void compute(
+        long atMs,
+        SampleScope scope,
+        List<ShardReading> shards,
+        LagReport lag,
+        StandbyMonitor.Reading role) {
       List<DiskUsage.Reading> spaces = new ArrayList<>();
       for (Disk disk : disks) {
         spaces.add(
@@ -281,7 +292,8 @@ public final class ActivityMonitor {
                 process.deviceLoad(disk.path())));
       }
       NodeReading node =
-          new NodeReading(atMs, scope, shard.image(), shards, spaces, lag, Set.copyOf(requested));
+          new NodeReading(
+              atMs, scope, shard.image(), shards, spaces, lag, role, Set.copyOf(requested));
       ActivitySnapshot before = snapshot == null ? new ActivitySnapshot(startedMs) : snapshot;
       if (scope == SampleScope.IDLE && node.size() + before.topics.size() <= INLINE_SIZE_MAX) {
         finish(this, new ActivitySnapshot(before, node), node.size());

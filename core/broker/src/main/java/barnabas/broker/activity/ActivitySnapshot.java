@@ -10,6 +10,7 @@ import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.model.UnreadableReplica;
 import barnabas.wire.DescribeActivityResponse.RemoteRequests;
+import barnabas.wire.DescribeActivityResponse.StandbyRow;
 import barnabas.wire.DescribeActivityResponse.TierProblem;
 import barnabas.wire.Problem;
 import barnabas.wire.Uuid;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// A broker's activity and its history, as of one sample. Immutable, so any thread may read it or
 /// compute its successor. Times are those of the monotonic clock.
@@ -33,6 +35,7 @@ public final class ActivitySnapshot {
   final long lagAtWallMs;
   final int connections;
   final ClusterImage image;
+  final @Nullable StandbyRow standby;
   final List<DiskUsage> disks = new ArrayList<>();
   final List<ProduceSampler.Reading> samples = new ArrayList<>();
   final List<TierProblem> tierProblems = new ArrayList<>();
@@ -61,6 +64,7 @@ public final class ActivitySnapshot {
     this.lagAtWallMs = 0;
     this.connections = 0;
     this.image = ClusterImage.EMPTY;
+    this.standby = null;
     this.groups = new TreeMap<>();
     this.produceLatency = LatencyHistogram.Reading.NONE;
     this.nodeHistory = Series.startingAt(startedMs, TopicTraffic.WIDTH + produceLatency.buckets());
@@ -88,6 +92,8 @@ public final class ActivitySnapshot {
     }
     this.connections = open;
     this.image = reading.image();
+    this.standby = reading.standby().row();
+    problems.addAll(reading.standby().problems());
     this.produceLatency = latency;
     addDisks(before, reading);
     addTopics(before, reading);

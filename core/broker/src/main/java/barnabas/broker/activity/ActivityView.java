@@ -90,6 +90,7 @@ public record ActivityView(
             .withNodeWarnings(process.warnings())
             .withProblems(problems(process))
             .withProblemStarts(problemStarts(process))
+            .withStandby(snapshot.standby)
             .withTierProblems(tierProblems(topic -> topic.isEmpty() || seesTopic(topic))),
         snapshot.nodeHistory);
   }

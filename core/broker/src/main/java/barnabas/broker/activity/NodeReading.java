@@ -17,6 +17,7 @@ record NodeReading(
     List<ShardReading> shards,
     List<DiskUsage.Reading> disks,
     LagReport lag,
+    StandbyMonitor.Reading standby,
     Set<Resource> requested) {
 
   /// A measure of the work that it takes.

@@ -225,6 +225,9 @@ final class ConfigRules {
     if (key != null && (name.startsWith("balance.") || name.equals(ReplicaLimits.KEY))) {
       return Features.BALANCE_LEVEL;
     }
+    if (name.equals(Configs.STANDBY_AGE_MS_MAX)) {
+      return Features.STANDBY_LEVEL;
+    }
     if (name.equals(Configs.BACKUP_AGE_MS_MAX) || name.equals(Configs.BACKUP_LAST_MS)) {
       return Features.BACKUP_AGE_LEVEL;
     }

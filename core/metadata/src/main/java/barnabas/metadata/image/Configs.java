@@ -33,6 +33,9 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
 
   public static final String BACKUP_AGE_MS_MAX = "backup.max.age.ms";
 
+  /// The age of a standby's last point from which the health reports a problem.
+  public static final String STANDBY_AGE_MS_MAX = "standby.max.point.age.ms";
+
   /// The key that limits the replicas on one broker.
   public static final String REPLICA_LIMIT_KEY = "max.broker.partitions";
 
