@@ -1,4 +1,4 @@
-import type { Overview as Cluster, DiskActivity, NodeRow, ProblemEntry } from "#api";
+import type { Overview as Cluster, DiskActivity, NodeRow, ProblemEntry, StandbyStatus } from "#api";
 import { useApi } from "../api/load";
 import {
   ago,
@@ -100,6 +100,7 @@ function Health({ cluster }: { cluster: Cluster }) {
           </span>
           {partitions.moving > 0 && <a href="#/moves">{plural(partitions.moving, "partition")} moving</a>}
         </div>
+        {cluster.standby && <Standby status={cluster.standby} />}
         <Problems problems={problems.slice(0, PROBLEMS_SHOWN)} />
         {problems.length > PROBLEMS_SHOWN && (
           <details>
@@ -115,6 +116,21 @@ function Health({ cluster }: { cluster: Cluster }) {
         )}
       </div>
     </section>
+  );
+}
+
+function Standby({ status: { role, source, knowsPoint, pointTimeMs, pointAgeMs } }: { status: StandbyStatus }) {
+  const withoutPoint = knowsPoint ? "It has no point yet." : "Its last point is unknown.";
+  const point = pointAgeMs == null ? withoutPoint : `Its last point is ${duration(pointAgeMs)} old.`;
+  return (
+    <div class="problem-title">
+      <Badge>{capitalized(role)}</Badge>
+      <span title={pointTimeMs == null ? undefined : timestamp(pointTimeMs)}>
+        {role === "standby"
+          ? `This cluster is a copy of ${source}, and refuses producers. ${point}`
+          : "This cluster is changing its role, and refuses producers."}
+      </span>
+    </div>
   );
 }
 

@@ -11,6 +11,7 @@ import barnabas.admin.facts.DiskSnapshot;
 import barnabas.admin.facts.HiddenTopics;
 import barnabas.admin.facts.Move;
 import barnabas.admin.facts.QuorumSnapshot;
+import barnabas.admin.facts.StandbyStatus;
 import barnabas.console.http.Call;
 import barnabas.console.http.Routes;
 import barnabas.console.user.User;
@@ -53,6 +54,7 @@ final class OverviewRoutes {
   /// @param problems most severe first
   /// @param advice the same as sentences
   /// @param hints improvements, which are no faults
+  /// @param standby null if the cluster is a primary
   record Overview(
       Health health,
       @Nullable Integer controllerId,
@@ -64,7 +66,8 @@ final class OverviewRoutes {
       int topics,
       int groups,
       List<Activity.GroupSummary> laggingGroups,
-      List<Activity.ClusterSample> history) {}
+      List<Activity.ClusterSample> history,
+      @Nullable StandbyStatus standby) {}
 
   enum Health {
     HEALTHY,
@@ -153,7 +156,8 @@ final class OverviewRoutes {
             .sorted(Comparator.comparingDouble(Activity.GroupSummary::lagSeconds).reversed())
             .limit(LAGGING_GROUPS)
             .toList(),
-        traffic.history());
+        traffic.history(),
+        health.standby());
   }
 
   private SlowAdvice slowAdvice(User user, ClusterSnapshot cluster, DiskSnapshot disks) {

@@ -11,6 +11,7 @@ import barnabas.admin.facts.ClusterSnapshot.Partition;
 import barnabas.admin.facts.DiskSnapshot;
 import barnabas.admin.facts.HiddenTopics;
 import barnabas.admin.facts.QuorumSnapshot;
+import barnabas.admin.facts.StandbyStatus;
 import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Json;
@@ -68,7 +69,7 @@ public final class StatusCommand implements Callable<Integer> {
       if (json) {
         printJson(health, disks);
       } else {
-        print(health.cluster());
+        print(health.cluster(), health.standby());
         ProblemReport.print(terminal.out(), health.problems(), all, System.currentTimeMillis());
         health.hints().forEach(terminal::println);
       }
@@ -91,13 +92,17 @@ public final class StatusCommand implements Callable<Integer> {
     return new Activity(admin, up).cluster(Long.MAX_VALUE);
   }
 
-  private void print(ClusterSnapshot cluster) {
+  private void print(ClusterSnapshot cluster, @Nullable StandbyStatus standby) {
     PrintStream out = terminal.out();
     QuorumSnapshot quorum = cluster.quorum();
     out.printf(
-        "cluster %s, %s%n%n",
+        "cluster %s, %s%n",
         cluster.id(),
         quorum.hasLeader() ? "controller " + quorum.log().leaderId() : "no controller");
+    if (standby != null) {
+      out.println(standby.summary());
+    }
+    out.println();
     nodes(cluster).print(out);
     out.println();
     counts(cluster).print(out);
@@ -115,6 +120,7 @@ public final class StatusCommand implements Callable<Integer> {
     var object = new LinkedHashMap<String, @Nullable Object>();
     object.put("cluster", cluster.id());
     object.put("controller", cluster.quorum().log().leaderId());
+    object.put("role", health.standby() instanceof StandbyStatus it ? it.role() : "primary");
     object.put("nodes", nodes(cluster).objects());
     object.putAll(counts(cluster).objects().getFirst());
     object.put("troubled", table(degraded(cluster)).objects());

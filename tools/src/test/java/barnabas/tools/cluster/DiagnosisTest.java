@@ -29,7 +29,8 @@ class DiagnosisTest {
   @Test
   void aSaturatedDiskIsNotOk() {
     var health =
-        new ClusterHealth(null, true, List.of(), List.of("saturated", "hot"), List.of("saturated"));
+        new ClusterHealth(
+            null, true, List.of(), List.of("saturated", "hot"), List.of("saturated"), null);
 
     assertThat(
             DoctorCommand.table(Map.of("disks", List.of()), health, _ -> "ok", Map.of()).objects())

@@ -111,6 +111,32 @@ final class HealthTest {
     }
   }
 
+  @Test
+  @Tag("slow")
+  void aStandbyWhoseCopierHasEndedIsInEveryViewAlsoAfterARestart() throws Exception {
+    try (Broker primary = Broker.start();
+        Broker standby = start(List.of(), "")) {
+      cli = Cli.of(standby);
+      cli.run("configs set --all-brokers standby.max.point.age.ms=1");
+
+      cli.run("standby follow --once --from " + primary.address());
+      long pointMs = cli.json("standby status").get("pointTimeMs").asLong();
+      assertThat(pointMs).isBetween(startedMs, System.currentTimeMillis());
+      standby.killAndRestart();
+
+      expectEverywhere(Map.of("standby_behind", "standby.max.point.age.ms"));
+      assertThat(cli.json("standby status").get("pointTimeMs").asLong()).isEqualTo(pointMs);
+      assertThat(cli.run("cluster")).contains("is a standby of " + primary.address());
+      assertThat(get(metrics + "/metrics"))
+          .contains(
+              "barnabas_standby_role{role=\"standby\"} 1", "\nbarnabas_standby_point_age_seconds ");
+
+      cli.run("standby promote --execute");
+      Scenarios.await("no problem", () -> cli.json("cluster").get("problems").isEmpty());
+      assertThat(cli.json("standby status").get("role").asText()).isEqualTo("primary");
+    }
+  }
+
   private Broker start(List<String> listeners, String settings) throws IOException {
     String usual =
         """
@@ -141,9 +167,11 @@ final class HealthTest {
         "the problems in the console and the metrics",
         Scenarios.RECOVERY_S,
         () -> {
+          // A problem has its lasting start only once it is in the metrics, so they come first.
+          Set<String> exported = kindsInMetrics();
           shown.clear();
           shown.putAll(byKind(Cli.JSON.readTree(get(http + "/console/api/v1/overview"))));
-          return shown.keySet().equals(causes.keySet()) && kindsInMetrics().equals(causes.keySet());
+          return shown.keySet().equals(causes.keySet()) && exported.equals(causes.keySet());
         });
 
     // The exit code says only whether the partitions are available.

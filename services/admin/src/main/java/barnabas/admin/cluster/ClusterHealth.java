@@ -3,6 +3,7 @@ package barnabas.admin.cluster;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.facts.ClusterSnapshot;
 import barnabas.admin.facts.DiskSnapshot;
+import barnabas.admin.facts.StandbyStatus;
 import barnabas.process.text.LauncherName;
 import barnabas.wire.Problem;
 import java.util.Collection;
@@ -21,12 +22,14 @@ import org.jspecify.annotations.Nullable;
 /// @param problems most severe first
 /// @param hints improvements, and what could not be checked
 /// @param diskHints those hints that are about disks
+/// @param standby null if the cluster is a primary
 public record ClusterHealth(
     ClusterSnapshot cluster,
     boolean available,
     List<Problem> problems,
     List<String> hints,
-    List<String> diskHints) {
+    List<String> diskHints,
+    @Nullable StandbyStatus standby) {
 
   /// A problem in JSON.
   ///
@@ -66,7 +69,8 @@ public record ClusterHealth(
         Stream.concat(activity.hints().stream(), layoutHints.stream())
             .map(LauncherName::in)
             .toList(),
-        activity.diskHints().stream().map(LauncherName::in).toList());
+        activity.diskHints().stream().map(LauncherName::in).toList(),
+        activity.standby());
   }
 
   /// Lists each problem once, most severe first.

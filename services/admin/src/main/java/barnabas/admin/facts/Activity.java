@@ -82,7 +82,8 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
         key -> starts.getOrDefault(key, unseenMs),
         hints,
         diskHints,
-        new UnreadableReplicas(unreadable));
+        new UnreadableReplicas(unreadable),
+        StandbyStatus.of(pages));
   }
 
   private static List<ClusterSample> history(List<DescribeActivityResponse> pages, long nowMs) {
@@ -274,6 +275,7 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
   /// @param sinceMs when the brokers first saw a problem, also one that is not among `problems`
   /// @param hints about saturated devices, hot partitions, and brokers that did not answer in time
   /// @param diskHints those hints that are about disks
+  /// @param standby null if the cluster is a primary
   public record ClusterActivity(
       List<NodeActivity> nodes,
       List<ClusterSample> history,
@@ -281,7 +283,8 @@ public record Activity(BlockingAdmin admin, Collection<Integer> brokerIds) {
       ToLongFunction<Problem.Key> sinceMs,
       List<String> hints,
       List<String> diskHints,
-      UnreadableReplicas unreadable) {}
+      UnreadableReplicas unreadable,
+      @Nullable StandbyStatus standby) {}
 
   /// One broker's present activity.
   public record NodeActivity(
