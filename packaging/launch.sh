@@ -124,6 +124,17 @@ add_sizes() {
   fi
 }
 
+# Appends the compiler, heap and collector of a standby's copier to `flags`. Any collector fills the whole heap with
+# garbage in the end, and this heap keeps the process below 512 MiB. G1 takes much less while the copier keeps up.
+# There is no ExitOnOutOfMemoryError, whose exit code 3 would mean that another copier has taken over.
+#   add_copier_flags OPTIONS
+add_copier_flags() {
+  local all="$1 ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+  flags+=("${compiler_flags[@]}" -XX:TrimNativeHeapInterval=60000 -Xmx300m)
+  [[ $all =~ -XX:(\+Use(Serial|G1|Parallel|Z|Shenandoah)|-UseG1)GC ]] ||
+    flags+=(-XX:-UseSerialGC "${g1_flags[@]}" -Xms48m -XX:MaxNewSize=32m)
+}
+
 # Whether the arguments of `start`, a file among them or the environment name several controllers. This only chooses
 # compiler flags, so it need not parse the settings exactly.
 names_controllers() {
@@ -370,6 +381,8 @@ launch() {
       find_memory
       flags+=(-XX:MaxRAMPercentage=60 "-Xmn$((memory_mib >= 1024 ? 128 : memory_mib / 8))m")
     fi
+  elif [[ "$1 ${2:-}" =~ ^standby\ (follow|switch|rejoin)$ ]]; then
+    add_copier_flags "${BARNABAS_OPTS:-}"
   elif [[ $1 =~ ^(produce|consume)$ && ($* = *[-.]config* || $* = *--profile* || -n ${BARNABAS_COMMAND_CONFIG:-}${BARNABAS_PROFILE:-}) ]]; then
     flags+=("${compiler_flags[@]}")
   else

@@ -33,7 +33,10 @@ spec:
             - --from-config=/etc/barnabas-primary/client.properties
             {{- end }}
           args: {{ $standby.options | default list | toJson }}
+          {{- $memory := $standby.memoryMiB | default 512 | int }}
           env:
+            - name: BARNABAS_OPTS
+              value: -Xmx{{ sub $memory 212 }}m
             - name: BARNABAS_BOOTSTRAP_SERVER
               value: {{ include "barnabas.service" . }}:9092
             {{- if $standby.secret }}
@@ -41,7 +44,6 @@ spec:
               value: /etc/barnabas-standby/client.properties
             {{- end }}
           terminationMessagePolicy: FallbackToLogsOnError
-          {{- $memory := $standby.memoryMiB | default 512 | int }}
           resources:
             requests: {cpu: 250m, memory: {{ $memory }}Mi}
             limits:

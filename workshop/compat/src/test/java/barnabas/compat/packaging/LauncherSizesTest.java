@@ -152,6 +152,30 @@ class LauncherSizesTest {
         .containsExactly(Boolean.toString(cluster));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "'', -Xmx300m, -XX:+UseG1GC",
+    "-Xmx4g, -Xmx4g, -XX:+UseG1GC",
+    "-XX:+UseParallelGC, -Xmx300m, -XX:+UseParallelGC"
+  })
+  void aCopierGetsABoundedHeapAndOneCollector(String options, String heap, String collector)
+      throws IOException {
+    String commands =
+        """
+        command=barnabas lib=$PWD java=echo BARNABAS_OPTS=$2
+        launch standby follow | tr ' ' '\\n'
+        """;
+
+    List<String> flags = run(commands, options);
+
+    assertThat(flags).filteredOn(flag -> flag.startsWith("-Xmx")).containsExactly(heap);
+    assertThat(flags)
+        .filteredOn(flag -> flag.matches("-XX:\\+Use.*GC"))
+        .last()
+        .isEqualTo(collector);
+    assertThat(flags).doesNotContain("-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError");
+  }
+
   private void machine(long memoryMib) throws IOException {
     write("proc/meminfo", "MemTotal:       " + (memoryMib << 10) + " kB\nMemFree: 1 kB");
   }
