@@ -52,6 +52,10 @@ final class Copier {
   private final FollowedSettings settings;
   private final EpochEnds epochs;
   private final Map<TopicPartition, Integer> replacedBeforeEpochs = new HashMap<>();
+
+  /// The first follower of each topic that has more partitions than the last point.
+  private final Set<PartitionFollower> withoutGoal = new HashSet<>();
+
   private Staging staging;
   private boolean hasPoint;
 
@@ -193,6 +197,8 @@ final class Copier {
     }
     List<PartitionFollower> all = new ArrayList<>();
     List<TopicPartition> leaderless = new ArrayList<>();
+    Set<PartitionFollower> withoutGoalBefore = Set.copyOf(withoutGoal);
+    withoutGoal.clear();
     for (PointTopic topic : point.topics()) {
       boolean hasOffsets = topic.name().equals(FollowedGroups.TOPIC);
       if (!hasOffsets && !topics.selects(topic.name())) {
@@ -202,6 +208,14 @@ final class Copier {
           hasOffsets ? groups.followers(topic) : topics.followers(topic.topicId());
       if (own.size() < topic.partitions().size()) {
         obstacles.add(topics.whyMissing(topic));
+      } else if (own.size() > topic.partitions().size()) {
+        // The first time, the copy may be newer than the point.
+        PartitionFollower extra = own.get(topic.partitions().size());
+        if (withoutGoalBefore.contains(extra)) {
+          extra.vanish();
+          all.add(extra);
+        }
+        withoutGoal.add(extra);
       }
       for (int index = 0; index < Math.min(own.size(), topic.partitions().size()); index++) {
         PartitionFollower follower = own.get(index);
@@ -297,7 +311,9 @@ final class Copier {
       if (each.divergence() instanceof String reason) {
         String topic = each.partition.topic();
         // Perhaps only staged batches differ, which a new copier discards.
-        if (each.hasAdvanced() || topics.handleDivergence(topic, reason)) {
+        if (each.hasAdvanced()
+            || each.policy == Policy.IN_MEMORY
+            || topics.handleDivergence(topic, reason, each.hasDivergedByCompaction())) {
           throw new ToolFailure(
               ErrorCode.OFFSET_NOT_AVAILABLE, topic + " has changed at the source: " + reason);
         }

@@ -112,6 +112,8 @@ final class FollowedTopics {
       lastSeenWith.put(copyId, point.incarnations());
     }
     lastSeenWith.keySet().retainAll(byId.keySet());
+    // A topic that is neither covered nor marked is newer than the point.
+    after.forEach(each -> lastSeenWith.putIfAbsent(each.topicId(), point.incarnations()));
     hasPoint = true;
   }
 
@@ -135,8 +137,8 @@ final class FollowedTopics {
         .filter(this::isNameTaken)
         .forEach(each -> bySourceId.remove(each.topicId()));
     if (!hasPoint) {
-      // There is no state to protect yet.
-      delete(absentAtSource().toList());
+      // There is no point for the deletion to wait for.
+      delete(absentAtSource().filter(this::wasDeleted).toList());
     }
     long nowMs = source.monotonicMs();
     boolean refreshes = nowMs - refreshedMs > REFRESH_MS;
@@ -193,8 +195,13 @@ final class FollowedTopics {
     return all;
   }
 
-  /// The copies that the present point deletes.
+  /// The copies that the present point deletes. Other copies that the source lacks are marked, so
+  /// that no later copier deletes them.
   List<Uuid> deletions() {
+    absentAtSource()
+        .filter(each -> !wasDeleted(each))
+        .toList()
+        .forEach(each -> mark(each, "the source lacks it"));
     return absentAtSource().filter(this::wasDeleted).map(TopicDefinition::topicId).toList();
   }
 
@@ -220,22 +227,32 @@ final class FollowedTopics {
     return all;
   }
 
-  /// Deals with a copy that the source's log no longer continues. A topic that a point covers is
-  /// never deleted unasked, since the standby may have the only copy of its last records.
+  /// Deals with a copy that the source's log no longer continues. The standby may have the only
+  /// copy of its last records. So it is deleted unasked only if it is newer than the last point, or
+  /// if there is no point and the source has lost nothing.
   ///
   /// @return whether the topic was deleted, and will be copied again
-  boolean handleDivergence(String topic, String reason) {
+  boolean handleDivergence(String topic, String reason, boolean isByCompaction) {
     TopicDefinition copy = requireNonNull(copies.get(topic));
-    if (!covered.containsKey(copy.topicId())) {
+    if (!covered.containsKey(copy.topicId()) && !isMarked(copy) && (hasPoint || isByCompaction)) {
       delete(List.of(copy));
       return true;
-    } else if (copy.config(StandbyState.DIVERGENCE).isEmpty()) {
-      // Compaction at the source may remove the evidence.
-      Map<String, String> mark = Map.of(StandbyState.DIVERGENCE, reason);
-      claim.configure(new TreeMap<>(Map.of(topic, new TreeMap<>(mark))));
-      copies.put(topic, copy.changed(topic, mark));
     }
+    // Compaction at the source may remove the evidence.
+    mark(copy, reason);
     return false;
+  }
+
+  private static boolean isMarked(TopicDefinition copy) {
+    return !copy.config(StandbyState.DIVERGENCE).isEmpty();
+  }
+
+  private void mark(TopicDefinition copy, String reason) {
+    if (!isMarked(copy)) {
+      Map<String, String> mark = Map.of(StandbyState.DIVERGENCE, reason);
+      claim.configure(new TreeMap<>(Map.of(copy.name(), new TreeMap<>(mark))));
+      copies.put(copy.name(), copy.changed(copy.name(), mark));
+    }
   }
 
   private void delete(List<TopicDefinition> topics) {
@@ -256,8 +273,9 @@ final class FollowedTopics {
   /// A source that was started from a snapshot lacks topics too. That can't have happened while one
   /// of its brokers kept running.
   private boolean wasDeleted(TopicDefinition absent) {
-    return !Collections.disjoint(
-        lastSeenWith.getOrDefault(absent.topicId(), List.of()), incarnations);
+    return !isMarked(absent)
+        && !Collections.disjoint(
+            lastSeenWith.getOrDefault(absent.topicId(), List.of()), incarnations);
   }
 
   private boolean hasChanged(PointTopic topic) {
@@ -282,13 +300,13 @@ final class FollowedTopics {
     List<String> hidden =
         source.denied(due.keySet().stream().filter(each -> !sources.containsKey(each)).toList());
     failure = hidden.isEmpty() ? "" : "the primary's user may not read " + Notes.list(hidden);
+    var target = TargetTopics.ofStandby(claim.endpoint(), claim.site().notes(), replicationFactor);
     for (TopicDefinition each : List.copyOf(sources.values())) {
       if (copies.get(each.name()) instanceof TopicDefinition copy && !isAtSource(copy)) {
         sources.remove(each.name());
-        follow(each, each, _ -> PartitionFollower.Copy.empty(each.topicId()));
+        followSuccessor(each, target);
       }
     }
-    var target = TargetTopics.ofStandby(claim.endpoint(), claim.site().notes(), replicationFactor);
     SortedMap<String, TopicDefinition> found;
     try {
       found = target.prepare(sources, target.find(sources::containsKey), TopicDefinition::id);
@@ -298,7 +316,19 @@ final class FollowedTopics {
       found.values().removeIf(copy -> !isAtSource(copy));
     }
     copies.putAll(found);
+    found.values().forEach(each -> lastSeenWith.putIfAbsent(each.topicId(), incarnations));
     addFollowers(found);
+  }
+
+  /// A stored point whose creation is refused could never be applied.
+  private void followSuccessor(TopicDefinition topic, TargetTopics target) {
+    try {
+      target.validate(topic.changed(StandbyState.STAGING_TOPIC + ".trial", Map.of()));
+      follow(topic, topic, _ -> PartitionFollower.Copy.empty(topic.topicId()));
+    } catch (ToolFailure refused) {
+      failure = topic.name() + " can't be created again: " + Claim.lastingRefusal(refused);
+      bySourceId.remove(topic.topicId());
+    }
   }
 
   /// New followers continue where the standby's logs end.
@@ -308,7 +338,7 @@ final class FollowedTopics {
     found.forEach(
         (name, copy) -> {
           int known = followers(requireNonNull(selected.get(name)).topicId()).size();
-          added.addAll(copy.partitions().subList(known, copy.partitionCount()));
+          added.addAll(copy.partitions().stream().skip(known).toList());
         });
     Map<TopicPartition, Long> starts = standby.startOffsets(added);
     Map<TopicPartition, Long> ends = standby.endOffsets(added);
@@ -339,7 +369,7 @@ final class FollowedTopics {
     PointTopic atSource = requireNonNull(selected.get(topic.name()));
     Policy policy = successor == null ? Policy.of(topic.name()) : Policy.ALL_WAIT;
     List<PartitionFollower> all = new ArrayList<>(followers(atSource.topicId()));
-    for (TopicPartition each : topic.partitions().subList(all.size(), topic.partitionCount())) {
+    for (TopicPartition each : topic.partitions().stream().skip(all.size()).toList()) {
       all.add(new PartitionFollower(each, atSource.topicId(), policy, logs.apply(each), sink));
     }
     // A refused change is tried again.

@@ -77,6 +77,10 @@ final class Following implements AutoCloseable {
         wellMs = hasStored ? site.endpoint().monotonicMs() : wellMs;
         report(hasStored ? String.join("; ", warnings) : round.obstacle(), hasStored);
         intervalMs = Math.max(INTERVAL_MS, round.partitions() / PARTITIONS_PER_MS);
+        // A copier that writes nothing would not notice that a rejoin has removed its obstacle.
+        if (!hasStored && site.state().epoch() > claimedEpoch) {
+          close();
+        }
       }
     } catch (ToolFailure failure) {
       if (!hasStarted && !Endpoint.isTemporary(failure) && !Claim.isFenced(failure)) {

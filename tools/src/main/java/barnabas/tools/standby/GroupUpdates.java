@@ -18,6 +18,7 @@ import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,7 +32,8 @@ import java.util.stream.Stream;
 /// log for truncated (KIP-320).
 ///
 /// @param topics as [PointReplay#byId] gives them
-record GroupUpdates(Endpoint standby, Map<Uuid, TopicDefinition> topics) {
+/// @param uncovered the names of the standby's topics that the point does not cover
+record GroupUpdates(Endpoint standby, Map<Uuid, TopicDefinition> topics, Set<String> uncovered) {
 
   private static final int GROUPS_AT_ONCE = 50;
 
@@ -40,7 +42,7 @@ record GroupUpdates(Endpoint standby, Map<Uuid, TopicDefinition> topics) {
   /// @return the reason for each group that has refused, as one with members does
   SortedMap<String, String> apply(List<StagedGroup> groups) {
     SortedMap<String, String> refused = new TreeMap<>();
-    send(groups.stream().filter(StagedGroup::replaces).map(GroupUpdates::deletion), refused);
+    send(groups.stream().filter(StagedGroup::replaces).map(this::deletion), refused);
     List<Request> updates = new ArrayList<>();
     for (StagedGroup group : groups) {
       if (!refused.containsKey(group.groupId())) {
@@ -51,13 +53,33 @@ record GroupUpdates(Endpoint standby, Map<Uuid, TopicDefinition> topics) {
     return refused;
   }
 
-  private static Request deletion(StagedGroup group) {
+  private Request deletion(StagedGroup group) {
+    String id = group.groupId();
     return request(
         group,
         BlockingAdmin.<Admin, String>unless(
             List.of(ErrorCode.GROUP_ID_NOT_FOUND),
             "",
-            (one, reply) -> one.groups().delete(group.groupId(), reply)));
+            uncovered.isEmpty()
+                ? (one, reply) -> one.groups().delete(id, reply)
+                : (one, reply) -> deleteCovered(one, id, reply)));
+  }
+
+  /// A former primary has the only offsets in the topics that were never selected.
+  private void deleteCovered(Admin admin, String group, Reply<String> outcome) {
+    admin
+        .groups()
+        .committed(
+            group,
+            outcome.after(
+                all -> {
+                  all.keySet().removeIf(each -> uncovered.contains(each.topic()));
+                  if (all.isEmpty()) {
+                    outcome.answered(group);
+                  } else {
+                    admin.groups().deleteOffsets(group, all.keySet(), outcome);
+                  }
+                }));
   }
 
   private void addUpdates(StagedGroup group, List<Request> updates) {

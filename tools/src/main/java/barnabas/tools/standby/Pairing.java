@@ -3,6 +3,7 @@ package barnabas.tools.standby;
 import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
+import barnabas.wire.ErrorCode;
 
 /// The rules for which cluster may follow which.
 final class Pairing {
@@ -31,8 +32,12 @@ final class Pairing {
     boolean isClosedBySwitch =
         standby.role() == Role.SWITCHING
             && (source.role() == Role.CLOSING || source.role() == Role.CLOSED);
-    if (!isClosedBySwitch) {
-      requirePrimary(source);
+    if (!isClosedBySwitch && !source.isPrimary()) {
+      // A switch is under way, so the copier waits.
+      throw new ToolFailure(
+          ErrorCode.NOT_LEADER_OR_FOLLOWER,
+          "the source has the role %s, and is not followed until it is a primary again"
+              .formatted(source.role().label()));
     }
   }
 

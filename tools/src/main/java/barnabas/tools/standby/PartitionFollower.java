@@ -78,6 +78,8 @@ final class PartitionFollower {
     }
   }
 
+  private static final String PURGED =
+      "compaction has removed tombstones or markers before they were copied";
   private static final String REPLACED = "an unclean election has replaced its last records";
 
   final TopicPartition partition;
@@ -114,6 +116,7 @@ final class PartitionFollower {
   private boolean isWaiting;
   private boolean missesPoint;
   private @Nullable String divergence;
+  private boolean isByCompaction;
 
   /// Fetched batches beyond the goal, which save a fetch in the next round.
   private List<RecordBatch> surplus = List.of();
@@ -150,7 +153,16 @@ final class PartitionFollower {
     if (hasGoal() && next.endOffset() < endOffset) {
       divergence =
           "partition %d ends at offset %d there".formatted(partition.partition(), next.endOffset());
+    } else if (hasGoal() && divergence == null && missesTombstones(next.purgedOffset())) {
+      divergence = PURGED;
+      isByCompaction = true;
     }
+  }
+
+  /// Begins a round whose point has lacked the partition for the second time.
+  void vanish() {
+    goal = PointPartition.DEFAULT;
+    divergence = "it has no partition " + partition.partition() + " there";
   }
 
   /// Continues with the batches that the previous round has fetched.
@@ -195,6 +207,11 @@ final class PartitionFollower {
     return divergence;
   }
 
+  /// Whether the source has lost nothing, although it has diverged.
+  boolean hasDivergedByCompaction() {
+    return isByCompaction;
+  }
+
   /// Whether the copy's end was reached by this follower, perhaps with staged batches.
   boolean hasAdvanced() {
     return endOffset > openedEndOffset;
@@ -218,7 +235,8 @@ final class PartitionFollower {
     if (fetched.response().hasDiverged()) {
       divergence = REPLACED;
     } else if (missesTombstones(purgedOffset)) {
-      divergence = "compaction has removed tombstones or markers before they were copied";
+      divergence = PURGED;
+      isByCompaction = true;
     } else if (needsCheck() && !fetched.all().isEmpty() && differs(fetched.all().getFirst())) {
       divergence =
           "partition %d has other records before offset %d"

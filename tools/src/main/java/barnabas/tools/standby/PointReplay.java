@@ -99,7 +99,8 @@ record PointReplay(Staging staging, Staging.Stored stored, Collection<TopicDefin
           }
         });
     appends.flush();
-    return new Result(after, new GroupUpdates(claim.endpoint(), byId).apply(groups));
+    return new Result(
+        after, new GroupUpdates(claim.endpoint(), byId, uncovered(after)).apply(groups));
   }
 
   /// Reads all entries, and changes nothing.
@@ -135,6 +136,19 @@ record PointReplay(Staging staging, Staging.Stored stored, Collection<TopicDefin
       }
     }
     return new Preview(missing, incomplete, groups);
+  }
+
+  /// The names of the topics that the point neither covers nor deletes.
+  SortedSet<String> uncovered(Collection<TopicDefinition> present) {
+    Map<Uuid, TopicDefinition> byId = byId(present);
+    SortedSet<String> names = new TreeSet<>();
+    present.forEach(each -> names.add(each.name()));
+    Stream.concat(
+            stored.point().topics().stream().map(StagedPoint.CoveredTopic::topicId),
+            stored.point().deletions().stream())
+        .flatMap(id -> Stream.ofNullable(byId.get(id)))
+        .forEach(each -> names.remove(each.name()));
+    return names;
   }
 
   private Collection<TopicDefinition> changeTopics(Claim claim) {

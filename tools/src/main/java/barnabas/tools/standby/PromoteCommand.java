@@ -68,6 +68,9 @@ final class PromoteCommand implements Callable<Integer> {
       }
       if (PromotionPlan.isStandby(state)) {
         describe(plan, site.endpoint().wallMs(), terminal);
+      } else {
+        terminal.println(
+            "if a rejoin has closed this cluster, it may have deleted topics and not copied them again");
       }
       if (plan.point() instanceof StagedPoint point
           && site.endpoint().wallMs() - point.timeMs() < ALIVE_MS) {

@@ -12,15 +12,12 @@ import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListGroupsResponse;
-import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a promotion would find on the standby. Reading it changes nothing, and needs no source.
@@ -63,7 +60,8 @@ record PromotionPlan(
       return new PromotionPlan(state, null, NO_POINT, List.of(), new TreeSet<>());
     }
     Collection<TopicDefinition> topics = site.topics().values();
-    PointReplay.Preview preview = new PointReplay(staging, stored, topics).preview(standby);
+    var replay = new PointReplay(staging, stored, topics);
+    PointReplay.Preview preview = replay.preview(standby);
     SortedSet<String> busy = new TreeSet<>();
     for (ListGroupsResponse.ListedGroup group : GroupOffsets.groupsOf(standby)) {
       if (!group.groupState().matches("Empty|Dead")) {
@@ -71,15 +69,8 @@ record PromotionPlan(
       }
     }
     busy.retainAll(preview.groups().stream().map(StagedGroup::groupId).collect(Collectors.toSet()));
-    Map<Uuid, TopicDefinition> byId = PointReplay.byId(topics);
-    SortedSet<String> uncovered = new TreeSet<>();
-    topics.forEach(each -> uncovered.add(each.name()));
-    Stream.concat(
-            stored.point().topics().stream().map(StagedPoint.CoveredTopic::topicId),
-            stored.point().deletions().stream())
-        .flatMap(id -> Stream.ofNullable(byId.get(id)))
-        .forEach(each -> uncovered.remove(each.name()));
-    return new PromotionPlan(state, stored.point(), preview.fault(), List.copyOf(uncovered), busy);
+    return new PromotionPlan(
+        state, stored.point(), preview.fault(), List.copyOf(replay.uncovered(topics)), busy);
   }
 
   static boolean isStandby(StandbyState state) {

@@ -78,11 +78,16 @@ record Rejoin(Site site, Site source, String sourceAddress) {
     }
   }
 
-  /// A cluster's source, with the topics that its standby has selected.
+  /// A cluster's source, with what its standby has left out. The standby lacks those topics and
+  /// users, and their absence there must not delete them here.
   static StandbyState.Source withSelectionOf(StandbyState standby, StandbyState cluster) {
     StandbyState.Source own = cluster.source();
+    var options = CopierOptions.parse(own.options());
+    var ofStandby = CopierOptions.parse(standby.source().options());
+    options.skipsUsers |= ofStandby.skipsUsers;
+    options.keptUsers.addAll(ofStandby.keptUsers);
     return new StandbyState.Source(
-        own.id(), own.address(), standby.source().selection(), own.options());
+        own.id(), own.address(), standby.source().selection(), options.text());
   }
 
   private StandbyState check() {

@@ -28,6 +28,8 @@ record Switchover(Site primary, Site standby, String standbyAddress, KeptGroups 
   private static final long WITHOUT_POINT_MS_MAX = 30_000;
   private static final int SLOW_ROUNDS_MAX = 10;
   private static final long RETRY_MS = 200;
+  private static final String PROMOTED_EARLY =
+      "the standby was promoted while its source was open; './barnabas standby rejoin' makes the source a standby";
 
   /// The states of both clusters. Each change of a role names the state that it replaces, so two
   /// commands can't both act on one reading.
@@ -52,8 +54,7 @@ record Switchover(Site primary, Site standby, String standbyAddress, KeptGroups 
     if (!Pairing.follows(to, from) || to.role() == Role.CLOSING || to.role() == Role.CLOSED) {
       throw new ToolFailure("-b must name the standby of the cluster that --from names");
     } else if (from.isPrimary() && (to.isPrimary() || to.role() == Role.PROMOTING)) {
-      throw new ToolFailure(
-          "the standby was promoted while its source was open; './barnabas standby rejoin' makes the source a standby");
+      throw new ToolFailure(PROMOTED_EARLY);
     }
     return new Roles(from, to);
   }
@@ -72,8 +73,11 @@ record Switchover(Site primary, Site standby, String standbyAddress, KeptGroups 
       }
     }
     new Promotion(standby, kept, false).run();
-    if (primary.state().role() == Role.CLOSED) {
+    Role former = primary.state().role();
+    if (former == Role.CLOSED) {
       new Rejoin(primary, standby, standbyAddress).run(null);
+    } else if (former != Role.STANDBY) {
+      throw new ToolFailure(PROMOTED_EARLY);
     }
   }
 
@@ -99,10 +103,18 @@ record Switchover(Site primary, Site standby, String standbyAddress, KeptGroups 
       }
       throw failure;
     }
-    new Closing(primary).close(from, Rejoin.withSelectionOf(claim.state(), from)).close();
+    StandbyState closed;
+    try (Claim closing =
+        new Closing(primary).close(from, Rejoin.withSelectionOf(claim.state(), from))) {
+      closed = closing.state();
+    }
     copier.refreshSettings();
     awaitPoint(copier);
     copier.warnings().forEach(standby.notes()::add);
+    if (primary.state().epoch() != closed.epoch()) {
+      throw new ToolFailure(
+          ErrorCode.PRODUCER_FENCED, "another command has changed the primary's role");
+    }
     // From here on a cancellation fails, and one that came before makes this fail.
     standby.setRole(claim.state(), Role.PROMOTING);
   }

@@ -206,7 +206,7 @@ record TopicDivergence(
           && purged.getOrDefault(partition, 0L) > end;
     }
 
-    /// Searches backwards for the last batch that both have.
+    /// Searches backwards for the last batch that both have. Without one, no record counts as sent.
     private long commonEnd(TopicPartition partition, long until) {
       long start = Math.max(own.start(partition), source.start(partition));
       for (long window = FIRST_WINDOW, end = until; end > start; end -= window, window *= 2) {
@@ -218,7 +218,7 @@ record TopicDivergence(
           }
         }
       }
-      return Math.min(start, until);
+      return Math.min(own.start(partition), until);
     }
   }
 

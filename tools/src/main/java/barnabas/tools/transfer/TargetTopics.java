@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
+import barnabas.client.Admin;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.CopyAdmin;
 import barnabas.client.FormerIds;
@@ -28,6 +29,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -108,7 +110,7 @@ public final class TargetTopics {
     for (TopicDefinition source : sources.values()) {
       TopicDefinition found = existing.get(source.name());
       if (found == null) {
-        create(source, origin.apply(source), brokers);
+        create(source, origin.apply(source), brokers, UnaryOperator.identity());
         created = true;
       } else if (found.partitionCount() < source.partitionCount()) {
         target.<CreatePartitionsResponse.CreatePartitionsTopicResult>ask(
@@ -122,7 +124,10 @@ public final class TargetTopics {
     sources.forEach(
         (name, source) -> {
           TopicDefinition copy = requireNonNull(topics.get(name));
-          if (!copy.config(originKey).equals(origin.apply(source))) {
+          boolean isOther = !copy.config(originKey).equals(origin.apply(source));
+          if (isOther && isOfStandby()) {
+            throw new ToolFailure(ErrorCode.UNKNOWN_TOPIC_ID, "a broker still has the old " + name);
+          } else if (isOther) {
             throw new ToolFailure(
                 ErrorCode.INVALID_REQUEST,
                 name + " was just created by a client; stop that, and delete it");
@@ -342,14 +347,21 @@ public final class TargetTopics {
     return key.fault(value);
   }
 
-  private void create(TopicDefinition source, String origin, int brokers) {
+  /// Fails as the creation of a copy would, and creates nothing.
+  public void validate(TopicDefinition source) {
+    create(source, source.id(), target.describe().brokers().size(), Admin::validating);
+  }
+
+  private void create(
+      TopicDefinition source, String origin, int brokers, UnaryOperator<Admin> view) {
     SortedMap<String, String> configs = initialConfigs(source);
     configs.put(originKey, origin);
     short replicas = (short) replicationFactorOf(source, brokers);
     try {
       target.<CreateTopicsResponse.CreatableTopicResult>ask(
           (one, reply) ->
-              one.createTopic(source.name(), source.partitionCount(), replicas, configs, reply));
+              view.apply(one)
+                  .createTopic(source.name(), source.partitionCount(), replicas, configs, reply));
     } catch (ToolFailure refused) {
       // A response may have been lost.
       if (refused.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {

@@ -217,6 +217,29 @@ class FollowCommandTest extends StandbyFixture {
   }
 
   @Test
+  void aRunningCopierGoesOnAfterTheRejoinThatItHasAskedFor() throws Exception {
+    east.produce("orders", "a:1");
+    copyTo(west);
+    east.copyFolders();
+    east.run("topics alter orders --partitions 2").done();
+    east.input("only here", "produce orders -p 1").done();
+    copyTo(west);
+    east.rollBack();
+    var copier =
+        CompletableFuture.supplyAsync(() -> standby(west, "follow"), Thread.ofVirtual()::start);
+    west.await(
+        "the divergence",
+        () -> west.run("configs describe --topic orders").out().contains("has no partition 1"));
+
+    standby(west, "rejoin --execute --save " + folder).done();
+
+    west.await("a point", () -> west.run("standby promote").code() == 0);
+    assertThat(folder.resolve("orders.jsonl")).content().contains("only here");
+    copyTo(west);
+    assertThat(copier.join().code()).isEqualTo(FollowCommand.SUPERSEDED);
+  }
+
+  @Test
   void aStandbyRefusesABackup() {
     copyTo(west);
 

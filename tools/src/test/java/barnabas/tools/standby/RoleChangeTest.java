@@ -156,6 +156,21 @@ class RoleChangeTest extends StandbyFixture {
   }
 
   @Test
+  void theOldPrimaryKeepsTheUsersAndOffsetsThatItsStandbyHasLeftOut() {
+    east.input("secret", "users add alice").done();
+    east.produce("orders", "a:1");
+    east.produce("audit", "a:1");
+    east.run("consume orders audit --group g").done();
+    standby(west, "follow --once --no-users --topics orders").done();
+
+    assertThat(standby(west, "switch --execute").out()).contains("not copied", "audit");
+    copyTo(east);
+
+    assertThat(east.run("users list").out()).contains("alice");
+    assertThat(offsets(east, "g")).containsOnlyKeys("orders-0", "audit-0");
+  }
+
+  @Test
   void aMistakenPromotionIsUndone() throws IOException {
     east.produce("orders", "a:sent");
     copyTo(west);

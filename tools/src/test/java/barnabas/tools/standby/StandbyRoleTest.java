@@ -101,7 +101,8 @@ class StandbyRoleTest {
     Topic input = cluster.image().topic(INPUT.topic());
     PartitionState before = input.partitions().getFirst();
     List<LogEnd> ends = List.of(new LogEnd(input.id(), 0, before.leaderEpoch(), 0, 7, 0));
-    var answers = new PointAnswers("", ends, Map.of(Order.RECORDS, ends), List.of(), List.of());
+    var answers =
+        new PointAnswers("", List.of(), ends, Map.of(Order.RECORDS, ends), List.of(), List.of());
     assertThat(endOfInput(answers)).isEqualTo(7);
 
     cluster.machines.get(before.leader() - 1).kill();

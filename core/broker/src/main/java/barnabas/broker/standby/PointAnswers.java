@@ -15,6 +15,7 @@ import barnabas.wire.TakeStandbyPointResponse;
 import barnabas.wire.TakeStandbyPointResponse.PointCommit;
 import barnabas.wire.TakeStandbyPointResponse.PointPartition;
 import barnabas.wire.TakeStandbyPointResponse.PointTopic;
+import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -25,8 +26,10 @@ import java.util.stream.IntStream;
 /// The brokers' answers in the steps of a [PointTaker]. Immutable.
 ///
 /// @param obstacle empty if all brokers have answered
+/// @param topicIds those of the topics before the first step
 public record PointAnswers(
     String obstacle,
+    List<Uuid> topicIds,
     List<LogEnd> starts,
     Map<Order, List<LogEnd>> ends,
     List<PausedCoordinator> paused,
@@ -51,7 +54,7 @@ public record PointAnswers(
               partitions(topic, first, last.getOrDefault(Order.of(topic.name()), Map.of()))));
     }
     return TakeStandbyPointResponse.DEFAULT
-        .withObstacle(obstacle.isEmpty() ? unpausedCoordinator(image) : obstacle)
+        .withObstacle(obstacleIn(image))
         .withState(StandbyState.of(image).text())
         .withMetadataIndex(imageIndex)
         .withIncarnations(
@@ -62,6 +65,16 @@ public record PointAnswers(
         .withNextProducerId(image.nextProducerId())
         .withTopics(topics)
         .withCommits(commits());
+  }
+
+  private String obstacleIn(ClusterImage image) {
+    if (!obstacle.isEmpty()) {
+      return obstacle;
+    }
+    // The ends may lack the last results that were made of such a topic.
+    return topicIds.stream().anyMatch(id -> image.topic(id) == null)
+        ? "a topic was deleted while the ends were read"
+        : unpausedCoordinator(image);
   }
 
   private static List<PointPartition> partitions(

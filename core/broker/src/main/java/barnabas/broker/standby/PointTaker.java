@@ -83,7 +83,15 @@ public final class PointTaker {
   private void findSchemaEnds() {
     findEnds(
         Order.SCHEMAS,
-        () -> done.accept(new PointAnswers(obstacle, starts, ends, paused, resumed)));
+        () ->
+            done.accept(
+                new PointAnswers(
+                    obstacle,
+                    topicIds.values().stream().flatMap(List::stream).toList(),
+                    starts,
+                    ends,
+                    paused,
+                    resumed)));
   }
 
   private void findEnds(Order order, Runnable then) {
