@@ -24,7 +24,8 @@ class StandbyModelTest {
   }
 
   static LongStream fewerSeeds() {
-    return seeds().filter(seed -> seed % 5 == 0);
+    long first = seeds().findFirst().orElseThrow();
+    return seeds().filter(seed -> seed == first || seed % 5 == 0);
   }
 
   @ParameterizedTest
