@@ -7,6 +7,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.schema.StagedBatches;
 import barnabas.metadata.schema.StagedEntry;
 import barnabas.metadata.schema.StagedPoint;
 import barnabas.record.BatchBuilder;
@@ -37,6 +38,11 @@ final class Staging {
 
   private static final int REPLICAS = 3;
   private static final int BATCH_BYTES = 1 << 20;
+  private static final int RECENT_BYTES_MAX = 24 << 20;
+
+  /// More than the headers of a batch, a record and an entry take.
+  private static final int HEADER_BYTES = 128;
+
   private static final long TRIM_INTERVAL_MS = 5_000;
   private static final Map<String, String> CONFIGS =
       Map.of(
@@ -48,13 +54,23 @@ final class Staging {
   private final Endpoint cluster;
   private final TopicDefinition topic;
   private final Appends appends;
-  private BatchBuilder batch = new BatchBuilder();
-  private int batchEntries;
+
+  /// The encoded entries that are in no batch yet.
+  private final List<ByteBuffer> waiting = new ArrayList<>();
+
+  private int waitingBytes;
+
+  /// The entries since the last point, unless they are too large. They save reading the topic.
+  private final List<ByteBuffer> recent = new ArrayList<>();
+
+  private long recentBytes;
   private long endOffset;
   private long trimmedMs;
 
   /// A point, and its offset in the topic.
-  record Stored(StagedPoint point, long offset) {}
+  ///
+  /// @param entries its encoded entries; null if they must be read from the topic
+  record Stored(StagedPoint point, long offset, @Nullable List<ByteBuffer> entries) {}
 
   private Staging(Endpoint cluster, TopicDefinition topic, long endOffset) {
     this.cluster = cluster;
@@ -104,20 +120,27 @@ final class Staging {
 
   /// The offset of the next entry.
   long nextOffset() {
-    return endOffset + batchEntries;
+    return endOffset + waiting.size();
   }
 
   /// The entry is durable after [#flush].
   void add(StagedEntry entry) {
-    batch.append(RecordBatch.NONE, null, encode(entry));
-    batchEntries++;
-    if (batch.sizeInBytes() >= BATCH_BYTES) {
-      endBatch(0);
+    ByteBuffer encoded = encode(entry);
+    waiting.add(encoded);
+    waitingBytes += encoded.remaining() + HEADER_BYTES;
+    recentBytes += encoded.remaining() + HEADER_BYTES;
+    if (recentBytes > RECENT_BYTES_MAX) {
+      recent.clear();
+    } else {
+      recent.add(encoded);
+    }
+    if (waitingBytes >= BATCH_BYTES) {
+      endBatch();
     }
   }
 
   void flush() {
-    endBatch(0);
+    endBatch();
     appends.flush();
   }
 
@@ -129,15 +152,19 @@ final class Staging {
   Stored store(StagedPoint point, long usedProducerId) {
     flush();
     long offset = endOffset;
-    batch.producer(usedProducerId, (short) RecordBatch.NONE, RecordBatch.NONE);
+    var batch =
+        new BatchBuilder().producer(usedProducerId, (short) RecordBatch.NONE, RecordBatch.NONE);
     // Only points have timestamps, so the log's largest one is the time of the last point.
     batch.append(point.timeMs(), null, encode(point));
-    batchEntries++;
     boolean trims = Math.abs(point.timeMs() - trimmedMs) >= TRIM_INTERVAL_MS;
     trimmedMs = trims ? point.timeMs() : trimmedMs;
-    endBatch(trims ? point.firstOffset() : 0);
+    append(batch, trims ? point.firstOffset() : 0);
     appends.flush();
-    return new Stored(point, offset);
+    boolean hasAll = recent.size() == offset - point.firstOffset();
+    var stored = new Stored(point, offset, hasAll ? List.copyOf(recent) : null);
+    recent.clear();
+    recentBytes = 0;
+    return stored;
   }
 
   /// Null if there is none.
@@ -150,7 +177,7 @@ final class Staging {
         (offset, entry) -> {
           if (entry instanceof StagedPoint point) {
             last.clear();
-            last.add(new Stored(point, offset));
+            last.add(new Stored(point, offset, null));
           }
         });
     return last.isEmpty() ? null : last.getFirst();
@@ -158,7 +185,11 @@ final class Staging {
 
   /// Visits the entries of a point in their order.
   void readEntries(Stored stored, Consumer<StagedEntry> visitor) {
-    read(stored.point.firstOffset(), stored.offset, (_, entry) -> visitor.accept(entry));
+    if (stored.entries instanceof List<ByteBuffer> entries) {
+      entries.forEach(each -> visitor.accept(StagedEntry.read(new Reader(each.duplicate()))));
+    } else {
+      read(stored.point.firstOffset(), stored.offset, (_, entry) -> visitor.accept(entry));
+    }
   }
 
   private void read(long from, long until, BiConsumer<Long, StagedEntry> visitor) {
@@ -176,21 +207,27 @@ final class Staging {
     }
   }
 
-  private void endBatch(long logStartOffset) {
-    if (batchEntries > 0) {
-      RecordBatch built = batch.build();
-      built.assign(endOffset, RecordBatch.NONE);
-      appends.add(
-          PARTITION,
-          new CopyAdmin.Batches(topic.topicId(), endOffset, logStartOffset, built.bytes()));
-      endOffset += batchEntries;
-      batch = new BatchBuilder();
-      batchEntries = 0;
+  private void endBatch() {
+    if (!waiting.isEmpty()) {
+      var batch = new BatchBuilder(waitingBytes);
+      waiting.forEach(each -> batch.append(RecordBatch.NONE, null, each.duplicate()));
+      waiting.clear();
+      waitingBytes = 0;
+      append(batch, 0);
     }
   }
 
+  private void append(BatchBuilder batch, long logStartOffset) {
+    RecordBatch built = batch.baseOffset(endOffset).build();
+    appends.add(
+        PARTITION,
+        new CopyAdmin.Batches(topic.topicId(), endOffset, logStartOffset, built.bytes()));
+    endOffset = built.nextOffset();
+  }
+
   private static ByteBuffer encode(StagedEntry entry) {
-    var out = new Writer();
+    int batchBytes = entry instanceof StagedBatches staged ? staged.batches().remaining() : 0;
+    var out = new Writer(ByteBuffer.allocate(batchBytes + HEADER_BYTES));
     entry.write(out);
     return out.toBuffer();
   }
