@@ -2,6 +2,7 @@ package barnabas.tools.standby;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.offsets.TransactionStates;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.client.Transactions;
@@ -52,7 +53,7 @@ record Closing(Site site) {
     }
     Claim closed = site.claim(state, Role.CLOSED, source);
     try {
-      closed.fence(site.topics().values());
+      closed.fence(site.topicsWithoutConfigs());
       return closed;
     } catch (ToolFailure failure) {
       closed.close();
@@ -63,7 +64,7 @@ record Closing(Site site) {
   /// A closed partition drops markers, so a transaction that committed later would be lost.
   private void endTransactions(Claim claim) {
     Endpoint cluster = claim.endpoint();
-    Map<TopicPartition, Long> open = claim.fence(site.topics().values());
+    Map<TopicPartition, Long> open = claim.fence(site.topicsWithoutConfigs());
     long beganMs = cluster.monotonicMs();
     while (true) {
       Map<TopicPartition, Long> stable = cluster.stableOffsets(open.keySet());
@@ -85,7 +86,9 @@ record Closing(Site site) {
 
   private void abortAll(Endpoint cluster) {
     List<ListTransactionsResponse.TransactionState> ongoing =
-        cluster.ask((one, reply) -> one.transactions().list(List.of("Ongoing"), List.of(), reply));
+        cluster.ask(
+            (one, reply) ->
+                one.transactions().list(List.of(TransactionStates.ONGOING), List.of(), reply));
     for (var each : ongoing) {
       site.notes().add("aborting the open transaction of " + each.transactionalId());
       cluster.<Transactions.Identity>ask(

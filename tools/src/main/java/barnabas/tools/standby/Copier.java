@@ -135,7 +135,7 @@ final class Copier {
     return source.ask((one, reply) -> new StandbyAdmin(one).takePoint(reply));
   }
 
-  /// What the standby has refused, although points are stored.
+  /// The changes that the standby has refused, although points are stored.
   List<String> warnings() {
     List<String> all = new ArrayList<>(settings.refusals());
     refusedGroups.forEach(
@@ -266,7 +266,6 @@ final class Copier {
     long surplusBytes = 0;
     while (true) {
       direct.flush();
-      staging.flush();
       for (PartitionFollower each : wanting) {
         surplusBytes +=
             each.wantsRecords() ? 0 : each.keepSurplus(SURPLUS_BYTES_MAX - surplusBytes);

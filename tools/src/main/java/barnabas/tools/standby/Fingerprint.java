@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/// What identifies a batch in both clusters, without its bytes.
+/// The fields that identify a batch in both clusters, without its bytes.
 ///
 /// @param crc of the records' bytes; -1 if compaction has encoded them again
 record Fingerprint(

@@ -60,7 +60,7 @@ final class FollowedSettings {
     this.options = options;
   }
 
-  /// What the last copy was refused; empty if the settings are equal.
+  /// The refusals during the last copy; empty if the settings are equal.
   List<String> refusals() {
     return refusals;
   }

@@ -26,7 +26,7 @@ final class Pairing {
   static void requireSource(StandbyState standby, StandbyState source) {
     if (!follows(standby, source)) {
       throw new ToolFailure(
-          "this cluster is the standby of %s, and --from names another cluster, or one that was set up anew"
+          "this cluster is the standby of %s, and --from names another cluster, or one that was reinstalled"
               .formatted(standby.source().address()));
     }
     boolean isClosedBySwitch =

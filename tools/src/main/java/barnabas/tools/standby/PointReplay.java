@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import barnabas.admin.text.Counts;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
-import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.schema.StagedBatches;
 import barnabas.metadata.schema.StagedGroup;
 import barnabas.metadata.schema.StagedPoint;
@@ -26,6 +25,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,7 +35,9 @@ import java.util.stream.Stream;
 /// @param topics all of the standby
 record PointReplay(Staging staging, Staging.Stored stored, Collection<TopicDefinition> topics) {
 
-  /// What the point's entries would do.
+  private static final Pattern TOPIC_ID = Pattern.compile("[\\w-]{22}");
+
+  /// The effect that the point's entries would have.
   ///
   /// @param missingTopics the number of the point's topics that this user does not find
   /// @param incomplete the partitions that would end before the point, as after an unclean election
@@ -66,12 +68,13 @@ record PointReplay(Staging staging, Staging.Stored stored, Collection<TopicDefin
     Map<Uuid, TopicDefinition> all = new HashMap<>();
     for (TopicDefinition topic : topics) {
       all.put(topic.topicId(), topic);
-      String followed = FollowedTopics.sourceIdOf(topic);
-      Stream.concat(
-              Stream.of(followed),
-              topic.formerIds().ends().keySet().stream().limit(followed.isEmpty() ? 1 : 0))
-          .filter(id -> id.matches(StandbyState.TOPIC_ID_PATTERN))
-          .forEach(id -> all.putIfAbsent(Uuid.parse(id), topic));
+      String sourceId = FollowedTopics.sourceIdOf(topic);
+      if (sourceId.isEmpty()) {
+        sourceId = topic.formerIds().ends().keySet().stream().findFirst().orElse("");
+      }
+      if (TOPIC_ID.matcher(sourceId).matches()) {
+        all.putIfAbsent(Uuid.parse(sourceId), topic);
+      }
     }
     return all;
   }

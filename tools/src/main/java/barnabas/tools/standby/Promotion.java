@@ -32,8 +32,11 @@ record Promotion(Site site, KeptGroups kept, boolean isForced) {
     StandbyState state = site.state();
     long aborted = 0;
     if (!state.isPrimary()) {
-      PromotionPlan plan = PromotionPlan.of(site);
-      List<String> obstacles = plan.obstacles(kept, isForced);
+      // The role can't be given up again, so the obstacles are looked for before it is taken.
+      List<String> obstacles =
+          state.role() == Role.PROMOTING
+              ? List.of()
+              : PromotionPlan.of(site).obstacles(kept, isForced);
       if (!obstacles.isEmpty()) {
         throw new ToolFailure(obstacles.getFirst());
       }

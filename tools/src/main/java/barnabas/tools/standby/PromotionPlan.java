@@ -20,7 +20,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What a promotion would find on the standby. Reading it changes nothing, and needs no source.
+/// The state that a promotion would find on the standby. Reading it changes nothing, and needs no
+/// source.
 ///
 /// @param point the last one; null until the first copy is complete
 /// @param fault why transactions would be torn; empty if none would be

@@ -18,6 +18,7 @@ import barnabas.wire.SqlNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -110,6 +111,22 @@ record Site(Endpoint endpoint, Function<String, Endpoint> connect, String holder
   /// The topics that a standby copies, if they are selected.
   SortedMap<String, TopicDefinition> topics() {
     return TopicDefinition.of(endpoint, endpoint.describe(), topic -> isCopied(topic.name()));
+  }
+
+  /// The same without their configs, in one request.
+  List<TopicDefinition> topicsWithoutConfigs() {
+    return endpoint.describe().topics().values().stream()
+        .filter(topic -> isCopied(topic.name()))
+        .map(
+            topic ->
+                new TopicDefinition(
+                    topic.name(),
+                    topic.id().toString(),
+                    topic.partitions().size(),
+                    -1,
+                    new TreeMap<>(),
+                    new TreeMap<>()))
+        .toList();
   }
 
   /// Groups and transactions are copied by their results, and SQL's election names brokers.

@@ -123,7 +123,7 @@ final class Staging {
     return endOffset + waiting.size();
   }
 
-  /// The entry is durable after [#flush].
+  /// The entry is durable at the latest when the next point is.
   void add(StagedEntry entry) {
     ByteBuffer encoded = encode(entry);
     waiting.add(encoded);
@@ -139,7 +139,7 @@ final class Staging {
     }
   }
 
-  void flush() {
+  private void flush() {
     endBatch();
     appends.flush();
   }

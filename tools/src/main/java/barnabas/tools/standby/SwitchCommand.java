@@ -50,7 +50,7 @@ final class SwitchCommand implements Callable<Integer> {
         Site primary = from.connect(holder, notes)) {
       String address = connecting.given().getOrDefault(ConnectionOptions.SERVERS, "");
       var switchover = new Switchover(primary, standby, address, kept);
-      var _ = cancel ? switchover.readPair() : switchover.check();
+      Switchover.Roles roles = cancel ? switchover.readPair() : switchover.check();
       String winner = cancel ? from.address : address;
       String loser = cancel ? address : from.address;
       List<String> unselected = cancel ? List.of() : switchover.unselectedTopics();
@@ -61,7 +61,7 @@ final class SwitchCommand implements Callable<Integer> {
             Map.of("unselectedTopics", unselected));
       }
       if (execute) {
-        run(switchover);
+        run(switchover, roles);
       }
       terminal.result(
           (execute
@@ -78,13 +78,13 @@ final class SwitchCommand implements Callable<Integer> {
     }
   }
 
-  private void run(Switchover switchover) {
+  private void run(Switchover switchover, Switchover.Roles roles) {
     String advice = "run the same command again, or give up with --cancel --execute";
     try (var _ = new ShutdownHook(() -> terminal.message("standby: interrupted; " + advice))) {
       if (cancel) {
-        switchover.cancel();
+        switchover.cancel(roles);
       } else {
-        switchover.run();
+        switchover.run(roles);
       }
     } catch (ToolFailure failure) {
       throw cancel

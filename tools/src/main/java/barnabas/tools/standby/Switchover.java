@@ -5,6 +5,7 @@ import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.KeptGroups;
+import barnabas.tools.transfer.TopicDefinition;
 import barnabas.tools.transfer.TopicSelection;
 import barnabas.wire.ErrorCode;
 import java.util.List;
@@ -62,11 +63,14 @@ record Switchover(Site primary, Site standby, String standbyAddress, KeptGroups 
   /// The primary's topics that are not copied. They stay where they are, and refuse producers.
   List<String> unselectedTopics() {
     TopicSelection selection = TopicSelection.parse(standby.state().source().selection());
-    return primary.topics().keySet().stream().filter(name -> !selection.needs(name)).toList();
+    return primary.topicsWithoutConfigs().stream()
+        .map(TopicDefinition::name)
+        .filter(name -> !selection.needs(name))
+        .toList();
   }
 
-  void run() {
-    Roles roles = check();
+  /// @param roles from [#check]
+  void run(Roles roles) {
     if (roles.to.role().mayBecome(Role.SWITCHING)) {
       try (Claim claim = standby.claim(roles.to, Role.SWITCHING, roles.to.source())) {
         copyAll(claim, roles.from);
@@ -82,8 +86,9 @@ record Switchover(Site primary, Site standby, String standbyAddress, KeptGroups 
   }
 
   /// Opens the primary again, as long as the promotion has not begun.
-  void cancel() {
-    Roles roles = readPair();
+  ///
+  /// @param roles from [#readPair]
+  void cancel(Roles roles) {
     if (!roles.to.role().mayBecome(Role.SWITCHING)) {
       throw new ToolFailure("the promotion has begun, so the switch can only be finished");
     }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// How a topic of a rejoining cluster relates to the source's topic of that name.
+/// The comparison of a rejoining cluster's topic with the source's topic of that name.
 ///
 /// @param atSource null if the source has no such topic
 /// @param ends the end offsets of the topic's partitions

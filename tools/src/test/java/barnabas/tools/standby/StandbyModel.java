@@ -151,12 +151,23 @@ final class StandbyModel {
         command ->
             new Switchover(
                 command.site(from, ""), command.site(to, ""), to.address(), new KeptGroups());
+    Consumer<SimulatedCommand> swap =
+        command -> {
+          Switchover own = switchover.apply(command);
+          own.run(own.check());
+        };
     if (random.chance(30)) {
-      attempt(to, 1 + random.upTo(120), command -> switchover.apply(command).run());
-      attempt(to, Long.MAX_VALUE, command -> switchover.apply(command).cancel());
+      attempt(to, 1 + random.upTo(120), swap);
+      attempt(
+          to,
+          Long.MAX_VALUE,
+          command -> {
+            Switchover own = switchover.apply(command);
+            own.cancel(own.readPair());
+          });
       world.runFor(random.upTo(1_000));
     }
-    untilDone(to, command -> switchover.apply(command).run());
+    untilDone(to, swap);
   }
 
   /// Stops the writers, and expects each input in the output once.

@@ -5,6 +5,7 @@ import barnabas.broker.peer.LogEndsFound.LogEnd;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.RecoveredImage;
@@ -43,7 +44,11 @@ public record PointAnswers(
     Map<PartitionId, LogEnd> first = ofLeaders(starts, image);
     Map<Order, Map<PartitionId, LogEnd>> last = new EnumMap<>(Order.class);
     ends.forEach((order, all) -> last.put(order, ofLeaders(all, image)));
-    int defaultsHash = image.configs(ConfigResource.ALL_BROKERS).hashCode();
+    int defaultsHash =
+        image.configs(ConfigResource.ALL_BROKERS).entrySet().stream()
+            .filter(each -> !Configs.isClusterState(each.getKey()))
+            .mapToInt(Map.Entry::hashCode)
+            .sum();
     List<PointTopic> topics = new ArrayList<>();
     for (Topic topic : image.topics().values()) {
       topics.add(

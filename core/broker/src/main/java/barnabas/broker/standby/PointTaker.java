@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// 5. End the pause, and learn which commits still lacked markers.
 /// 6. Read the end of `_schemas`. It includes the schemas of all records.
 ///
-/// No step uses a clock. Producers never wait, except at the beginning and end of a transaction.
+/// No step uses a clock. Only the requests of a transaction that go to its coordinator wait.
 public final class PointTaker {
 
   private final Shard shard;

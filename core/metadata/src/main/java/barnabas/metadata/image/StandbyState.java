@@ -15,7 +15,7 @@ import java.util.Locale;
 ///   have one `cluster.id`
 /// @param sinceMs when the cluster last became a primary, or ceased to be one; 0 if it never did
 /// @param source the cluster that it follows, or has last followed
-/// @param trouble why the copier stores no points; empty if it knows no reason
+/// @param trouble why the copier stores no points, or what it could not copy; empty for neither
 public record StandbyState(
     Role role, int epoch, String holder, String id, long sinceMs, Source source, String trouble) {
 
@@ -27,9 +27,6 @@ public record StandbyState(
 
   /// The config of a topic that says why its source's log no longer continues it.
   public static final String DIVERGENCE = "standby.divergence";
-
-  /// The text of a topic's id.
-  public static final String TOPIC_ID_PATTERN = "[\\w-]{22}";
 
   /// The topic with the points, and with what waits for a point.
   public static final String STAGING_TOPIC = "_barnabas_standby";
