@@ -259,6 +259,7 @@ USAGE
   usage_of 'tables ...' 'write topics to Iceberg tables'
   usage_of 'import --from HOST:PORT' 'copy a running Kafka, with the same offsets'
   usage_of 'backup|restore ...' 'copy the cluster to a folder or a bucket, and back'
+  usage_of 'standby ...' 'keep a second cluster equal in another region, and promote it'
   usage_of doctor 'check limits, disks, clocks and settings, and write a support bundle'
   usage_of bench 'measure the rate and the latency of a cluster'
   usage_of 'profiles ...' 'save the address and the credentials of a cluster under a name'

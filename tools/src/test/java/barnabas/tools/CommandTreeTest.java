@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 class CommandTreeTest {
   private static final CommandLine MAIN = Main.commands(Terminal.standard());
   private static final String READING =
-      "list|describe|show|check|status|diff|who|verify|head|errors|inspect|dump|dead|producers|find-hanging|apis|disks|features|quorum|releases|wait|workers|export|doctor|completion";
+      "list|describe|show|check|status|diff|who|verify|head|errors|inspect|dump|dead|producers|find-hanging|apis|disks|features|quorum|releases|wait|workers|export|doctor|drill|completion";
 
   @Test
   void everyCommandHasJson() {

@@ -64,6 +64,9 @@ final class DrillCommand implements Callable<Integer> {
       }
       check("this user may promote", () -> requirePermissions(site));
       check("the copier reports no trouble", () -> require(state.trouble()));
+      check(
+          "no switch or promotion is unfinished",
+          () -> require(state.role() == Role.STANDBY ? "" : "the role is " + state.role().label()));
     }
     return hasFailed ? ToolFailure.REFUSED : 0;
   }

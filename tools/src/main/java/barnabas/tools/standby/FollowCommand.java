@@ -2,7 +2,9 @@ package barnabas.tools.standby;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.image.StandbyState;
+import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.MarksOutput;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TopicSelection;
@@ -40,6 +42,10 @@ final class FollowCommand implements Callable<Integer> {
   @Option(names = "--once", description = "Stop when one point is stored.")
   boolean once;
 
+  @MarksOutput
+  @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
+  boolean dryRun;
+
   FollowCommand(Terminal terminal) {
     this.terminal = terminal;
   }
@@ -54,7 +60,13 @@ final class FollowCommand implements Callable<Integer> {
         var following =
             new Following(
                 site, source.endpoint(), wanted, line -> terminal.message("standby: " + line))) {
-      if (once) {
+      if (dryRun) {
+        terminal.println(
+            following.mayFollow()
+                ? "this cluster would follow " + from.address
+                : "the copier would wait");
+        return 0;
+      } else if (once) {
         following.awaitPoint();
         terminal.println("a point is stored");
         return 0;
@@ -75,6 +87,7 @@ final class FollowCommand implements Callable<Integer> {
         return from.connect(site.holder(), site.notes());
       } catch (ToolFailure failure) {
         if (once
+            || dryRun
             || failure.exitCode() == ToolFailure.USAGE
             || !site.state().source().address().equals(from.address)) {
           throw failure;

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// is the creation of a topic that takes a deleted one's name, and all its records are staged.
 final class FollowedTopics {
 
-  /// Repairs configs that somebody has changed on the standby.
+  /// Follows the brokers' defaults of both clusters, which a topic's hash does not cover.
   private static final long REFRESH_MS = 600_000;
 
   private static final long RETRY_MS = 5_000;

@@ -8,6 +8,7 @@ import barnabas.metadata.image.StandbyState.Role;
 import barnabas.tools.transfer.DefaultAccess;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TopicDefinition;
 import barnabas.tools.transfer.TopicSelection;
 import java.util.List;
 import java.util.Set;
@@ -110,32 +111,50 @@ final class Following implements AutoCloseable {
     copier = null;
   }
 
+  /// Makes the checks of a start, and changes nothing.
+  ///
+  /// @return false if the cluster's role would make it wait
+  boolean mayFollow() {
+    return check(site.state()) != null;
+  }
+
   /// @return false if the cluster's role makes it wait
   private boolean begin() {
     StandbyState state = site.state();
-    if (state.role() == Role.STANDBY && isSuperseded(state)) {
-      throw new Superseded();
-    } else if (state.role() != Role.STANDBY
-        && !(state.isPrimary() && state.source().id().isEmpty())) {
+    if (!(check(state) instanceof StandbyState.Source followed)) {
       return waitAs(state);
-    }
-    StandbyState other = StandbyState.parse(Copier.takePoint(source).state());
-    // The point may just have given this cluster its id.
-    Pairing.requireDistinct(state.id().isEmpty() ? site.state() : state, other);
-    if (Pairing.follows(other, state) && (state.isPrimary() || !other.isPrimary())) {
-      return waitAs(state);
-    }
-    StandbyState.Source followed = followed(state, other);
-    if (state.isPrimary()) {
-      checkNewStandby(other, followed);
-    } else {
-      Pairing.requireSource(state, other);
     }
     claimedEpoch = state.epoch() + 1;
     claim = site.claim(state, Role.STANDBY, followed);
     reported = "";
     copier = new Copier(source, claim);
     return true;
+  }
+
+  /// @return null if the cluster's role makes it wait
+  private StandbyState.@Nullable Source check(StandbyState state) {
+    if (state.role() == Role.STANDBY && isSuperseded(state)) {
+      throw new Superseded();
+    } else if (state.role() != Role.STANDBY
+        && !(state.isPrimary() && state.source().id().isEmpty())) {
+      return null;
+    }
+    StandbyState other = StandbyState.parse(Copier.takePoint(source).state());
+    // The point may just have given this cluster its id.
+    Pairing.requireDistinct(state.id().isEmpty() ? site.state() : state, other);
+    if (Pairing.follows(other, state) && (state.isPrimary() || !other.isPrimary())) {
+      return null;
+    }
+    StandbyState.Source followed = followed(state, other);
+    if (!followed.selection().equals(state.source().selection())) {
+      checkNewSelection(TopicSelection.parse(followed.selection()));
+    }
+    if (state.isPrimary()) {
+      checkNewStandby(other, followed);
+    } else {
+      Pairing.requireSource(state, other);
+    }
+    return followed;
   }
 
   /// The stored options include this user, so that a switch by another user leaves it alone.
@@ -160,9 +179,22 @@ final class Following implements AutoCloseable {
   private boolean waitAs(StandbyState state) {
     hasStarted = true;
     say(
-        "this cluster has the role %s; waiting until it can follow"
+        "this cluster has the role %s; waiting until a switch or './barnabas standby rejoin' makes it a standby"
             .formatted(state.role().label()));
     return false;
+  }
+
+  /// A typing error must not end the protection of all topics without a sign.
+  private void checkNewSelection(TopicSelection selection) {
+    selection.requireFound(source.describe().topics().keySet(), "the primary");
+    List<String> dropped =
+        site.topicsWithoutConfigs().stream()
+            .map(TopicDefinition::name)
+            .filter(name -> !selection.needs(name))
+            .toList();
+    if (!dropped.isEmpty()) {
+      site.notes().add("these topics are not copied any more: " + Notes.list(dropped));
+    }
   }
 
   private void checkNewStandby(StandbyState other, StandbyState.Source followed) {

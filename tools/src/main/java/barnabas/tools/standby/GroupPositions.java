@@ -1,6 +1,5 @@
 package barnabas.tools.standby;
 
-
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.coordinator.schema.ShareProgress;

@@ -325,13 +325,15 @@ final class PartitionFollower {
   }
 
   private void add(RecordBatch batch, Run run) {
+    boolean straddles = batch.baseOffset() < endOffset || batch.nextOffset() > goal.endOffset();
     if (batch.partitionLeaderEpoch() > goal.leaderEpoch()) {
       // A later leader has other records than the point's.
       isWaiting = true;
-    } else if (batch.recordCount() == 0) {
+    } else if (straddles && batch.recordCount() == 0) {
+      // Other placeholders stay in their run, since each run takes a synced append.
       run.end();
       skipTo(Math.min(batch.nextOffset(), goal.endOffset()));
-    } else if (batch.baseOffset() < endOffset || batch.nextOffset() > goal.endOffset()) {
+    } else if (straddles) {
       divergence =
           "partition %d has other batches around offset %d"
               .formatted(partition.partition(), batch.baseOffset());

@@ -75,7 +75,7 @@ final class PromoteCommand implements Callable<Integer> {
       if (plan.point() instanceof StagedPoint point
           && site.endpoint().wallMs() - point.timeMs() < ALIVE_MS) {
         terminal.message(
-            "standby: the primary still answers the copier; './barnabas standby switch' would lose nothing");
+            "standby: the primary answered the copier seconds ago; if it still runs, './barnabas standby switch' would lose nothing");
       }
       if (!execute) {
         terminal.println("nothing was changed; add --execute to promote it");

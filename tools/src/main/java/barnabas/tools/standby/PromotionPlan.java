@@ -11,7 +11,6 @@ import barnabas.tools.transfer.KeptGroups;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.ListGroupsResponse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -63,12 +62,7 @@ record PromotionPlan(
     Collection<TopicDefinition> topics = site.topics().values();
     var replay = new PointReplay(staging, stored, topics);
     PointReplay.Preview preview = replay.preview(standby);
-    SortedSet<String> busy = new TreeSet<>();
-    for (ListGroupsResponse.ListedGroup group : GroupOffsets.groupsOf(standby)) {
-      if (!group.groupState().matches("Empty|Dead")) {
-        busy.add(group.groupId());
-      }
-    }
+    SortedSet<String> busy = GroupOffsets.runningIn(standby);
     busy.retainAll(preview.groups().stream().map(StagedGroup::groupId).collect(Collectors.toSet()));
     return new PromotionPlan(
         state, stored.point(), preview.fault(), List.copyOf(replay.uncovered(topics)), busy);

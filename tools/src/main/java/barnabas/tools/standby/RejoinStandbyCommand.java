@@ -69,7 +69,14 @@ final class RejoinStandbyCommand implements Callable<Integer> {
         terminal.println("nothing was changed; add --execute to make this cluster a standby");
         return 0;
       }
-      rejoin.run(folder).forEach(this::print);
+      try {
+        rejoin.run(folder).forEach(this::print);
+      } catch (ToolFailure failure) {
+        throw new ToolFailure(
+            failure.code(),
+            failure.getMessage()
+                + "; this cluster may refuse producers until you run the command again");
+      }
       terminal.println(
           "this cluster is a standby; keep this running: ./barnabas standby follow --from %s -b %s"
               .formatted(from.address, connecting.given().get(ConnectionOptions.SERVERS)));

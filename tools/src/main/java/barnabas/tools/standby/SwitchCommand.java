@@ -60,6 +60,9 @@ final class SwitchCommand implements Callable<Integer> {
                 .formatted(from.address, Notes.list(unselected)),
             Map.of("unselectedTopics", unselected));
       }
+      if (!cancel && roles.from().isPrimary()) {
+        warn(switchover.runningGroups(), roles.to().trouble());
+      }
       if (execute) {
         run(switchover, roles);
       }
@@ -75,6 +78,19 @@ final class SwitchCommand implements Callable<Integer> {
                   .formatted(winner, loser)
               : "nothing was changed; add --execute to do it");
       return 0;
+    }
+  }
+
+  private void warn(List<String> running, String trouble) {
+    if (!running.isEmpty()) {
+      terminal.result(
+          "these groups have members at the primary, and will repeat what they read there after the switch: "
+              + Notes.list(running),
+          Map.of("runningGroups", running));
+    }
+    if (!trouble.isEmpty()) {
+      terminal.result(
+          "the switch may fail, since the copier reports: " + trouble, Map.of("trouble", trouble));
     }
   }
 

@@ -1,9 +1,11 @@
 package barnabas.tools.standby;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.GroupOffsets;
 import barnabas.tools.transfer.KeptGroups;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.tools.transfer.TopicSelection;
@@ -58,6 +60,13 @@ record Switchover(Site primary, Site standby, String standbyAddress, KeptGroups 
       throw new ToolFailure(PROMOTED_EARLY);
     }
     return new Roles(from, to);
+  }
+
+  /// The groups with members at the primary. Their commits after the switch would be lost.
+  List<String> runningGroups() {
+    return GroupOffsets.runningIn(primary.endpoint()).stream()
+        .filter(each -> !InternalTopic.isOfService(each))
+        .toList();
   }
 
   /// The primary's topics that are not copied. They stay where they are, and refuse producers.

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// The committed offsets of a consumer group, or the start offsets of a share group.
 ///
@@ -50,6 +53,14 @@ public record GroupOffsets(
 
   public static List<ListGroupsResponse.ListedGroup> groupsOf(Endpoint cluster) {
     return cluster.ask((one, reply) -> one.groups().list(reply));
+  }
+
+  /// The ids of the groups that have members.
+  public static SortedSet<String> runningIn(Endpoint cluster) {
+    return groupsOf(cluster).stream()
+        .filter(each -> !each.groupState().matches("Empty|Dead"))
+        .map(ListGroupsResponse.ListedGroup::groupId)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /// Without offsets if there is no such group.

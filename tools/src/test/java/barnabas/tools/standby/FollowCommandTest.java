@@ -72,6 +72,8 @@ class FollowCommandTest extends StandbyFixture {
                 west.input("x", "produce orders"),
                 west.run("topics create other"),
                 west.run("topics delete orders"),
+                west.run("topics alter orders --config retention.ms=1000"),
+                west.run("queues set q --from earliest"),
                 west.run("topics alter orders --partitions 2"),
                 west.run("topics trim orders --to-latest --execute")))
         .allSatisfy(each -> assertThat(each.code()).isOne())
@@ -170,10 +172,14 @@ class FollowCommandTest extends StandbyFixture {
   void aWrongPairIsRefusedBeforeAnythingChanges() throws Exception {
     east.produce("orders", "a:1");
     assertThat(standby(east, "follow --once").refused()).contains("must have no topics", "orders");
+    assertThat(standby(west, "follow --dry-run").out()).contains("would follow");
+    assertThat(west.run("standby status").out()).contains("primary");
     assertThat(west.run("standby follow --once --from " + west.address).misused())
         .contains("same cluster");
     copyTo(west);
 
+    assertThat(standby(west, "follow --once --topics ordrs*").refused())
+        .contains("no topic ordrs*");
     try (var third = new TestCluster(folder.resolve("third"), 1, Map.of())) {
       assertThat(third.run("standby follow --once --from " + west.address).refused())
           .contains("can't follow a standby");

@@ -179,7 +179,7 @@ public record StandbyState(
 
   /// The error message for a change that only a primary accepts.
   public static String refusal(String change) {
-    return "This cluster is a standby, and refuses %s. Use the primary cluster; 'barnabas standby status' names it."
+    return "This cluster is a standby, or is becoming one, and refuses %s. Use the primary cluster; see 'barnabas standby status'."
         .formatted(change);
   }
 }

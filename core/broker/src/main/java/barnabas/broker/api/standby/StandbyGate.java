@@ -1,10 +1,16 @@
 package barnabas.broker.api.standby;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.broker.api.access.AdminAudit;
 import barnabas.broker.session.RequestContext;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.StandbyState;
+import barnabas.wire.AlterConfigsRequest;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.IncrementalAlterConfigsRequest;
+import barnabas.wire.RequestMessage;
 
 /// Checks each request that changes something against the cluster's [StandbyState].
 ///
@@ -30,12 +36,40 @@ public final class StandbyGate {
     } else if (epoch < 0 && !state.isPrimary() && changesLogs(key)) {
       context.fail(
           ErrorCode.POLICY_VIOLATION, StandbyState.refusal("changes of its topics and records"));
+    } else if (epoch < 0 && !state.isPrimary() && changesCopiedConfigs(context)) {
+      context.fail(
+          ErrorCode.POLICY_VIOLATION,
+          StandbyState.refusal("changes of the configs of topics and groups"));
     } else if (epoch < 0 && state.role() == StandbyState.Role.CLOSED && changesCopiedState(key)) {
       context.fail(ErrorCode.POLICY_VIOLATION, StandbyState.refusal("changes during a switch"));
     } else {
       return false;
     }
     return true;
+  }
+
+  /// A promotion would keep such a change, and a shorter retention would then delete records.
+  /// Reassignments need the throttles, which are not copied.
+  private static boolean changesCopiedConfigs(RequestContext context) {
+    ApiKey key = context.key();
+    if (key != ApiKey.ALTER_CONFIGS && key != ApiKey.INCREMENTAL_ALTER_CONFIGS) {
+      return false;
+    }
+    RequestMessage request =
+        key.readLeadingRequest(requireNonNull(context.bodyAgain()), context.version());
+    if (request instanceof AlterConfigsRequest replacing) {
+      return replacing.resources().stream().anyMatch(each -> isCopied(each.resourceType()));
+    }
+    return ((IncrementalAlterConfigsRequest) request)
+        .resources().stream()
+            .filter(each -> isCopied(each.resourceType()))
+            .flatMap(each -> each.configs().stream())
+            .anyMatch(each -> !each.name().endsWith(".throttled.replicas"));
+  }
+
+  private static boolean isCopied(byte resourceType) {
+    return resourceType == ConfigResource.Kind.TOPIC.code()
+        || resourceType == ConfigResource.Kind.GROUP.code();
   }
 
   /// After the last point of a switch, such a change would be acknowledged and then undone.
