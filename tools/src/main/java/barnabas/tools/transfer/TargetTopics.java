@@ -7,7 +7,6 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.CopyAdmin;
-import barnabas.client.FormerIds;
 import barnabas.client.TopicPartition;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.config.ConfigCatalogue;
