@@ -47,7 +47,7 @@ class CompletionCommandTest {
     String said = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
     assertThat(shell.waitFor()).isZero();
-    assertThat(said).isEqualTo("create\n--follow --format\nstart\nzstd\n");
+    assertThat(said).isEqualTo("create\n--follow --format\nstandby start\nzstd\n");
   }
 
   @Test
