@@ -122,7 +122,7 @@ compile_all() { step compile maven -q process-test-classes; }
 build_all() { step build ./barnabas build -DskipTests verify && touch "$built_all"; }
 
 is_all_built() {
-  [ -e "$built_all" ] && [ -z "$(find . \( -name target -o -name node_modules -o -name .git \) -prune -o \
+  [ -e "$built_all" ] && [ -z "$(find . \( -name target -o -name node_modules -o -name .vitepress -o -name .git \) -prune -o \
     -newer "$built_all" \( -path '*/src/*' -o -name pom.xml \) -print -quit)" ]
 }
 
