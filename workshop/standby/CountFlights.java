@@ -15,8 +15,8 @@ import org.apache.kafka.streams.state.Stores;
 
 static final ObjectMapper JSON = new ObjectMapper();
 
-/// Counts the topic `flights` by origin, exactly once, and sends flights: ADDRESS STATE_FOLDER
-/// FILE.
+/// Counts the topic `flights` by origin, exactly once, and sends flights: ADDRESS STATE_FOLDER FILE
+/// GROUP_PROTOCOL.
 ///
 /// Each line of standard input has a rate per second, and then the numbers of the flights to send.
 void main(String[] args) throws IOException {
@@ -32,8 +32,10 @@ void main(String[] args) throws IOException {
   // Each flight must have a result of its own.
   settings.put("statestore.cache.max.bytes", "0");
   settings.put("repartition.purge.interval.ms", "1000");
-  settings.put("session.timeout.ms", "6000");
-  settings.put("heartbeat.interval.ms", "500");
+  settings.put("group.protocol", args[3]);
+  if (args[3].equals("classic")) {
+    settings.put("heartbeat.interval.ms", "500");
+  }
   var streams = new KafkaStreams(topology(), settings);
   streams.setUncaughtExceptionHandler(_ -> REPLACE_THREAD);
   streams.start();

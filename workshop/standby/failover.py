@@ -55,11 +55,12 @@ def counted(region: Region) -> set[int]:
 class Application:
     """CountFlights.java, with no local state."""
 
-    def __init__(self, region: Region):
+    def __init__(self, region: Region, protocol: str):
         self.process = region.spawn(
             "application", JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m",
             "-Dorg.slf4j.simpleLogger.showDateTime=true", "-cp", f"{JARS}/classes:{JARS}/kafka/*", "CountFlights",
-            region.address, tempfile.mkdtemp(dir=region.scratch), FILE, stdin=subprocess.PIPE, pipesize=1 << 20)
+            region.address, tempfile.mkdtemp(dir=region.scratch), FILE, protocol,
+            stdin=subprocess.PIPE, pipesize=1 << 20)
 
     def send(self, numbers: Iterable[int], rate: int) -> None:
         assert self.process.stdin
@@ -74,7 +75,9 @@ class Repetition:
         for topic in "flights", "counts":
             east.connect().create_topic(topic, 4, replicas=east.size)
         self.copier = west.follow(east)
-        self.application = Application(east)
+        self.protocol = self.random.choice(["classic", "streams"])
+        self.note(f"the group protocol is {self.protocol}")
+        self.application = Application(east, self.protocol)
 
     def note(self, text: str) -> None:
         say(f"  {time.monotonic() - self.began:5.1f} s  {text}")
@@ -152,7 +155,7 @@ class Repetition:
         have, results = stored(primary), counted(primary)
         assert results <= have, f"{primary.name} has results of flights that it lacks"
         self.note(f"{primary.name} is the primary, with {len(have)} flights and {len(results)} results")
-        self.application = Application(primary)
+        self.application = Application(primary, self.protocol)
         self.application.send((number for number in range(total) if number not in have), FAST)
         until(f"{total} results in {primary.name}", lambda: counted(primary) == set(range(total)), pause=0.5)
         self.note(f"each of {total} flights is counted once")

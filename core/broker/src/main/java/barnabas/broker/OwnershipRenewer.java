@@ -11,7 +11,6 @@ import barnabas.metadata.image.Broker;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.image.Ownership;
-import barnabas.metadata.image.StandbyState;
 import barnabas.replica.remote.OwnerTokens;
 import barnabas.replica.schema.OwnerDetails;
 import barnabas.world.Outcome;
@@ -140,7 +139,7 @@ final class OwnershipRenewer {
   /// A standby has its primary's topics with their configs, but writes no table.
   private boolean isWanted() {
     return store == Ownership.Store.TIERS
-        || (!tables.isEmpty() && StandbyState.of(shard.image()).isPrimary());
+        || (!tables.isEmpty() && shard.settings().standby().isPrimary());
   }
 
   /// A cluster without tables has no timer for them.

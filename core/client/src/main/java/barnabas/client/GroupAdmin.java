@@ -15,8 +15,12 @@ import barnabas.wire.OffsetDeleteRequest;
 import barnabas.wire.OffsetDeleteResponse;
 import barnabas.wire.RebalanceTag;
 import barnabas.wire.ResponseMessage;
+import barnabas.wire.ShareGroupHeartbeatRequest;
+import barnabas.wire.ShareGroupHeartbeatResponse;
 import barnabas.wire.StreamsGroupDescribeRequest;
 import barnabas.wire.StreamsGroupDescribeResponse;
+import barnabas.wire.StreamsGroupHeartbeatRequest;
+import barnabas.wire.StreamsGroupHeartbeatResponse;
 import barnabas.wire.Uuid;
 import java.util.Collection;
 import java.util.List;
@@ -34,6 +38,8 @@ public final class GroupAdmin {
 
   /// The first version that takes several members, and static ones by their instance.
   private static final int REMOVE_LOWEST = 3;
+
+  private static final int LEAVING_EPOCH = -1;
 
   private final Admin admin;
 
@@ -153,6 +159,37 @@ public final class GroupAdmin {
         admin.call(request, LeaveGroupResponse.class).from(REMOVE_LOWEST),
         Admin.Part.whole(),
         outcome.after(_ -> outcome.answered(members)));
+  }
+
+  /// Removes a member of a streams group, in its name. LeaveGroup does not apply to those.
+  public void removeStreamsMember(
+      String group, String memberId, Reply<StreamsGroupHeartbeatResponse> outcome) {
+    var request =
+        StreamsGroupHeartbeatRequest.DEFAULT
+            .withGroupId(group)
+            .withMemberId(memberId)
+            .withMemberEpoch(LEAVING_EPOCH);
+    at(
+        group,
+        admin.call(request, StreamsGroupHeartbeatResponse.class),
+        Admin.Part.whole(StreamsGroupHeartbeatResponse::errorMessage),
+        outcome);
+  }
+
+  /// The same for a share group.
+  public void removeShareMember(
+      String group, String memberId, Reply<ShareGroupHeartbeatResponse> outcome) {
+    var request = new ShareGroupHeartbeatRequest(group, memberId, LEAVING_EPOCH, null, null);
+    at(
+        group,
+        admin.call(request, ShareGroupHeartbeatResponse.class),
+        Admin.Part.whole(ShareGroupHeartbeatResponse::errorMessage),
+        outcome);
+  }
+
+  /// Whether a listed group has members. Old brokers list no state.
+  public static boolean hasMembers(ListGroupsResponse.ListedGroup group) {
+    return !group.groupState().matches("Empty|Dead|");
   }
 
   /// A member to remove.

@@ -29,9 +29,9 @@ public record StandbyAdmin(Admin admin) {
   }
 
   /// Fails with PRODUCER_FENCED if the state does not follow the cluster's present one.
-  public void alter(String state, boolean validateOnly, Reply<AlterStandbyResponse> outcome) {
+  public void alter(AlterStandbyRequest request, Reply<AlterStandbyResponse> outcome) {
     admin.anywhere(
-        admin.call(new AlterStandbyRequest(state, validateOnly), AlterStandbyResponse.class),
+        admin.call(request, AlterStandbyResponse.class),
         Admin.Part.whole(AlterStandbyResponse::errorMessage),
         outcome);
   }

@@ -2,6 +2,7 @@ package barnabas.tools.admin;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.offsets.Eviction;
 import barnabas.admin.offsets.GroupDescription;
 import barnabas.admin.offsets.OpenTransactions;
 import barnabas.admin.text.ToolFailure;
@@ -255,8 +256,10 @@ public record GroupsCommand(Terminal terminal) {
             "%s has no such member; './barnabas groups describe %s' shows them"
                 .formatted(group, group));
       }
-      admin.<List<GroupAdmin.Leaver>>apply(
-          (one, reply) -> one.groups().removeMembers(group, leavers, "evicted by hand", reply));
+      var eviction = new Eviction(admin, "evicted by hand");
+      admin.groups().stream()
+          .filter(each -> each.groupId().equals(group))
+          .forEach(each -> eviction.of(each, leavers));
       leavers.forEach(
           one -> terminal.result("evicted " + one.memberId(), Map.of("member", one.memberId())));
     }

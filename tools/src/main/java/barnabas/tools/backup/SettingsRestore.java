@@ -10,8 +10,6 @@ import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
 import barnabas.wire.DescribeConfigsResponse;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.ImportCredentialsRequest;
-import barnabas.wire.ImportCredentialsResponse;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +17,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /// Restores users, ACLs, quotas, and the configs of groups and of all brokers.
@@ -34,24 +31,17 @@ record SettingsRestore(
   /// The configs that start Connect and SQL, which must find their topics complete.
   static final Set<String> SERVICE_KEYS = Set.of("connect.plugins", SQL_NODE);
 
-  private static final int CREDENTIALS_PER_REQUEST = 1_000;
-
   /// Users and configs that the target has stay as they are.
   void restore() {
     setConfigs(key -> !SERVICE_KEYS.contains(key));
     List<UserAdmin.Credential> present = target.ask((one, reply) -> new UserAdmin(one).list(reply));
     Set<String> users =
         present.stream().map(UserAdmin.Credential::user).collect(Collectors.toSet());
-    List<List<ImportCredentialsRequest.ImportedCredential>> parts =
+    target.importCredentials(
         credentials.stream()
             .filter(each -> !users.contains(each.user()))
             .map(Manifest.Credential::imported)
-            .gather(Gatherers.windowFixed(CREDENTIALS_PER_REQUEST))
-            .toList();
-    for (var part : parts) {
-      target.<ImportCredentialsResponse>ask(
-          (one, reply) -> new UserAdmin(one).restore(new ImportCredentialsRequest(part), reply));
-    }
+            .toList());
     settings.withoutKeysOf(ClusterSettings.of(target, notes::add)).addTo(target, this::refused);
   }
 

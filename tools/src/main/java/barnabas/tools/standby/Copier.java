@@ -175,7 +175,8 @@ final class Copier {
     copy(followers, obstacles);
     noteDivergence(followers, obstacles);
     if (obstacles.isEmpty() && !followers.stream().allMatch(Copier::isAtPoint)) {
-      obstacles.add("compaction, retention or an election at the source has overtaken the copy");
+      obstacles.add(
+          "the source has compacted, deleted or replaced records during this round; the next round covers that");
     }
     if (obstacles.isEmpty()) {
       store(point, followers, timeMs);

@@ -8,6 +8,7 @@ import barnabas.auth.Scram;
 import barnabas.client.AclAdmin;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.UserAdmin;
+import barnabas.metadata.acl.AccessPolicy;
 import barnabas.tools.transfer.ClusterSettings;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
@@ -16,19 +17,16 @@ import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ExportCredentialsResponse;
 import barnabas.wire.ExportCredentialsResponse.ExportedCredential;
-import barnabas.wire.ImportCredentialsRequest;
 import barnabas.wire.ImportCredentialsRequest.ImportedCredential;
-import barnabas.wire.ImportCredentialsResponse;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 
 /// Keeps the standby's users, ACLs, quotas and configs of groups equal to the source's. Owned by
 /// the copier's thread.
@@ -42,8 +40,6 @@ final class FollowedSettings {
 
   /// Repairs settings that somebody has changed on the standby.
   private static final long INTERVAL_MS_MAX = 60_000;
-
-  private static final int CREDENTIALS_PER_REQUEST = 1_000;
 
   private final Endpoint source;
   private final Endpoint standby;
@@ -143,8 +139,8 @@ final class FollowedSettings {
     DescribeConfigsResult configs =
         standby.ask((one, reply) -> one.configs().describe(broker, reply));
     for (var config : configs.configs()) {
-      if (config.name().equals("super.users") && config.value() instanceof String users) {
-        Stream.of(users.split(";", -1)).map(String::strip).forEach(kept::add);
+      if (config.value() instanceof String value) {
+        kept.addAll(AccessPolicy.superUsers(Map.of(config.name(), value)));
       }
     }
     return kept;
@@ -154,7 +150,7 @@ final class FollowedSettings {
     List<ExportedCredential> wanted = credentials(source, kept);
     List<ExportedCredential> present = credentials(standby, kept);
     Set<ExportedCredential> equal = new HashSet<>(present);
-    List<List<ImportedCredential>> parts =
+    standby.importCredentials(
         wanted.stream()
             .filter(each -> !equal.contains(each))
             .map(
@@ -166,12 +162,7 @@ final class FollowedSettings {
                         each.salt(),
                         each.storedKey(),
                         each.serverKey()))
-            .gather(Gatherers.windowFixed(CREDENTIALS_PER_REQUEST))
-            .toList();
-    for (List<ImportedCredential> part : parts) {
-      standby.<ImportCredentialsResponse>ask(
-          (one, reply) -> new UserAdmin(one).restore(new ImportCredentialsRequest(part), reply));
-    }
+            .toList());
     Set<List<?>> keys =
         wanted.stream()
             .map(each -> List.of(each.user(), each.mechanism()))

@@ -15,13 +15,13 @@ import barnabas.wire.AlterShareGroupOffsetsRequest.BackedUpState;
 import barnabas.wire.AlterShareGroupOffsetsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
+import barnabas.world.Countdown;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -136,22 +136,16 @@ record GroupUpdates(Endpoint standby, Map<Uuid, TopicDefinition> topics, Set<Str
   private static void sendAll(
       Admin admin, List<Request> requests, Reply<List<Map.Entry<String, ToolFailure>>> outcome) {
     List<Map.Entry<String, ToolFailure>> failures = new ArrayList<>();
-    var open = new AtomicInteger(requests.size());
-    Runnable ended =
-        () -> {
-          if (open.decrementAndGet() == 0) {
-            outcome.answered(failures);
-          }
-        };
+    var all = new Countdown(requests.size(), () -> outcome.answered(failures));
     for (Request request : requests) {
       request.send.accept(
           admin,
           Reply.of(
-              _ -> ended.run(),
+              _ -> all.arrived(),
               (code, text) -> {
                 var failure = new ToolFailure(code, BlockingAdmin.errorMessage(code, text));
                 failures.add(Map.entry(request.group, failure));
-                ended.run();
+                all.arrived();
               }));
     }
   }

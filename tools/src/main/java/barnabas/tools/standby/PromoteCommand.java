@@ -2,7 +2,6 @@ package barnabas.tools.standby;
 
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.Durations;
-import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.schema.StagedPoint;
 import barnabas.tools.connection.ConnectionOptions;
@@ -10,7 +9,6 @@ import barnabas.tools.output.Terminal;
 import barnabas.tools.transfer.KeptGroups;
 import barnabas.tools.transfer.Notes;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -62,10 +60,7 @@ final class PromoteCommand implements Callable<Integer> {
         return 0;
       }
       PromotionPlan plan = PromotionPlan.of(site);
-      List<String> obstacles = plan.obstacles(kept, force);
-      if (!obstacles.isEmpty()) {
-        throw new ToolFailure(obstacles.getFirst());
-      }
+      plan.require(kept, force);
       if (PromotionPlan.isStandby(state)) {
         describe(plan, site.endpoint().wallMs(), terminal);
       } else {
@@ -81,7 +76,7 @@ final class PromoteCommand implements Callable<Integer> {
         terminal.println("nothing was changed; add --execute to promote it");
         return 0;
       }
-      long aborted = new Promotion(site, kept, force).run();
+      long aborted = new Promotion(site, kept, force).run(plan.state());
       terminal.result(
           "this cluster is the primary; open transactions were aborted in "
               + Counts.partitions(aborted),

@@ -27,60 +27,69 @@ import org.jspecify.annotations.Nullable;
 /// @param isForced whether to go on without a complete point
 record Promotion(Site site, KeptGroups kept, boolean isForced) {
 
-  /// @return the number of partitions in which a transaction was aborted
+  private record Promoted(long partitionsWithAborts, int sourceLeaderEpoch) {}
+
+  /// The role PROMOTING can't be given up again, so the obstacles are looked for before it is
+  /// taken.
   long run() {
     StandbyState state = site.state();
-    long aborted = 0;
+    if (!state.isPrimary() && state.role() != Role.PROMOTING) {
+      PromotionPlan.of(site).require(kept, isForced);
+    }
+    return run(state);
+  }
+
+  /// @param checked a state in which [PromotionPlan#require] has passed
+  /// @return the number of partitions in which a transaction was aborted
+  long run(StandbyState checked) {
+    StandbyState state = checked;
+    var promoted = new Promoted(0, 0);
     if (!state.isPrimary()) {
-      // The role can't be given up again, so the obstacles are looked for before it is taken.
-      List<String> obstacles =
-          state.role() == Role.PROMOTING
-              ? List.of()
-              : PromotionPlan.of(site).obstacles(kept, isForced);
-      if (!obstacles.isEmpty()) {
-        throw new ToolFailure(obstacles.getFirst());
-      }
       site.endpoint().requireVisible("this user", Site::isCopied);
       // The open transactions of a closing primary still have their coordinators.
       if (state.role() != Role.CLOSING) {
         try (Claim claim = site.claim(state, Role.PROMOTING, state.source())) {
-          aborted = promote(claim);
+          promoted = promote(claim);
           state = claim.state();
         }
       }
-      state = site.setRole(state, Role.PRIMARY);
+      state = site.open(state, promoted.sourceLeaderEpoch);
     }
     try (Claim claim = site.join(state)) {
       Staging.delete(claim);
     }
-    return aborted;
+    return promoted.partitionsWithAborts;
   }
 
-  private long promote(Claim claim) {
+  private Promoted promote(Claim claim) {
     Endpoint standby = claim.endpoint();
     Staging staging = Staging.open(claim);
-    List<TopicDefinition> topics = new ArrayList<>(site.topics().values());
+    Collection<TopicDefinition> topics = site.topics().values();
     claim.fence(topics);
     Staging.Stored stored = staging.lastPoint();
     if (stored != null) {
-      applyPoint(claim, new PointReplay(staging, stored, List.copyOf(topics)), topics);
+      topics = applyPoint(topics, claim, staging, stored);
     } else if (!isForced) {
       throw new ToolFailure(PromotionPlan.whyTorn(PromotionPlan.NO_POINT));
     }
     SortedMap<TopicPartition, Long> ends = claim.fence(topics);
-    var open =
-        OpenTransactions.of(standby, topics, stored == null ? StagedPoint.DEFAULT : stored.point());
+    StagedPoint point = stored == null ? StagedPoint.DEFAULT : stored.point();
+    var open = OpenTransactions.of(standby, topics, point);
     rememberEnds(claim, topics, ends, open);
     open.end(standby, ends);
     Invariant.check(
         OpenTransactions.of(standby, topics, StagedPoint.DEFAULT).open().isEmpty(),
         "no transaction may stay open without a coordinator",
         claim.state());
-    return open.partitionsWithAborts();
+    return new Promoted(
+        open.partitionsWithAborts(),
+        point.topics().stream().flatMap(each -> each.leaderEpochs().stream()).reduce(0, Math::max));
   }
 
-  /// @param topics gets those that the standby has afterwards
-  private void applyPoint(Claim claim, PointReplay replay, List<TopicDefinition> topics) {
+  /// @return the topics that the standby has afterwards
+  private Collection<TopicDefinition> applyPoint(
+      Collection<TopicDefinition> topics, Claim claim, Staging staging, Staging.Stored stored) {
+    var replay = new PointReplay(staging, stored, topics);
     PointReplay.Preview preview = replay.preview(claim.endpoint());
     if (!preview.fault().isEmpty() && !isForced) {
       throw new ToolFailure(PromotionPlan.whyTorn(preview.fault()));
@@ -93,8 +102,7 @@ record Promotion(Site site, KeptGroups kept, boolean isForced) {
           "the groups %s refuse their offsets (%s); remove the cause or name them with --keep-offsets, and run this command again"
               .formatted(Notes.list(refused.keySet()), refused.firstEntry().getValue()));
     }
-    topics.clear();
-    topics.addAll(result.topics());
+    return result.topics();
   }
 
   /// Stores up to where each topic equals its source, for dead letters, queries, tables and the

@@ -94,6 +94,14 @@ record PromotionPlan(
     return all;
   }
 
+  /// @throws ToolFailure with the first of the [#obstacles]
+  void require(KeptGroups kept, boolean isForced) {
+    List<String> all = obstacles(kept, isForced);
+    if (!all.isEmpty()) {
+      throw new ToolFailure(all.getFirst());
+    }
+  }
+
   static String whyNoStandby(StandbyState state) {
     return "this cluster is not a standby, but has the role " + state.role().label();
   }

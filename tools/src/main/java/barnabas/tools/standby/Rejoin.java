@@ -47,12 +47,14 @@ record Rejoin(Site site, Site source, String sourceAddress) {
     StandbyState state = check();
     StandbyState.Source followed = followed(state);
     try (Claim claim = new Closing(site).close(state, followed)) {
+      // Until its session expires, a dead member would make its group refuse the source's offsets.
+      claim.endpoint().evictAll("the cluster becomes a standby");
       StagedPoint point = applyLastPoint(claim);
       List<TopicDivergence> topics = compare(followed, folder == null);
-      List<TopicDefinition> diverged =
-          topics.stream().filter(TopicDivergence::hasDiverged).map(TopicDivergence::topic).toList();
+      List<TopicDivergence> diverged =
+          topics.stream().filter(TopicDivergence::hasDiverged).toList();
       Map<TopicDivergence, Long> saved =
-          diverged.isEmpty() ? Map.of() : save(claim, topics, point, folder);
+          diverged.isEmpty() ? Map.of() : save(claim, diverged, point, folder);
       SortedMap<String, SortedMap<String, @Nullable String>> links = new TreeMap<>();
       for (TopicDivergence each : topics) {
         if (!each.hasDiverged()
@@ -68,7 +70,7 @@ record Rejoin(Site site, Site source, String sourceAddress) {
       if (diverged.isEmpty() && !links.isEmpty() && isAtPromotion(topics, followed)) {
         storeFirstPoint(claim, topics);
       }
-      claim.delete(diverged);
+      claim.delete(diverged.stream().map(TopicDivergence::topic).toList());
       claim.configure(links);
       var next =
           new StandbyState.Source(
@@ -127,8 +129,7 @@ record Rejoin(Site site, Site source, String sourceAddress) {
   }
 
   private Map<TopicDivergence, Long> save(
-      Claim claim, List<TopicDivergence> topics, StagedPoint point, @Nullable Path folder) {
-    List<TopicDivergence> diverged = topics.stream().filter(TopicDivergence::hasDiverged).toList();
+      Claim claim, List<TopicDivergence> diverged, StagedPoint point, @Nullable Path folder) {
     List<TopicDefinition> definitions = diverged.stream().map(TopicDivergence::topic).toList();
     if (folder == null) {
       throw new ToolFailure(

@@ -12,6 +12,7 @@ import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TopicDefinition;
+import barnabas.wire.AlterStandbyRequest;
 import barnabas.wire.AlterStandbyResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.SqlNames;
@@ -71,11 +72,23 @@ record Site(Endpoint endpoint, Function<String, Endpoint> connect, String holder
     return next;
   }
 
+  /// Ends a promotion.
+  ///
+  /// @param sourceLeaderEpoch new records get higher leader epochs
+  StandbyState open(StandbyState before, int sourceLeaderEpoch) {
+    StandbyState next = before.next(Role.PRIMARY, holder, before.source());
+    alter(new AlterStandbyRequest(next.text(), false, sourceLeaderEpoch));
+    return next;
+  }
+
   /// @return this command's principal
   String store(StandbyState state, boolean validateOnly) {
+    return alter(new AlterStandbyRequest(state.text(), validateOnly, 0));
+  }
+
+  private String alter(AlterStandbyRequest request) {
     return endpoint
-        .<AlterStandbyResponse>ask(
-            (one, reply) -> new StandbyAdmin(one).alter(state.text(), validateOnly, reply))
+        .<AlterStandbyResponse>ask((one, reply) -> new StandbyAdmin(one).alter(request, reply))
         .principal();
   }
 

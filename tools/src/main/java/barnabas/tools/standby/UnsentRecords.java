@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import barnabas.admin.records.RecordJson;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
+import barnabas.host.disk.HostFolder;
 import barnabas.record.ControlMarker;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
@@ -19,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -61,8 +63,8 @@ record UnsentRecords(Site site, Site source, TopicDivergence divergence) {
         } else if (count > 0 && Files.mismatch(draft, file) >= 0) {
           throw new ToolFailure(file + " has other records; give --save another folder");
         }
-        sync(folder);
-        sync(requireNonNullElse(folder.toAbsolutePath().getParent(), folder));
+        HostFolder.syncFolder(folder);
+        HostFolder.syncFolder(requireNonNullElse(folder.toAbsolutePath().getParent(), folder));
         return count;
       } finally {
         Files.deleteIfExists(draft);
@@ -87,14 +89,10 @@ record UnsentRecords(Site site, Site source, TopicDivergence divergence) {
                 }
               });
     }
-    sync(file);
-    return count;
-  }
-
-  private static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path)) {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.force(true);
     }
+    return count;
   }
 
   private long visit(BiConsumer<TopicPartition, Record> visitor) {

@@ -2,6 +2,7 @@ package barnabas.tools.transfer;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.facts.Activity;
+import barnabas.admin.offsets.Eviction;
 import barnabas.admin.records.PartitionCursor;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
@@ -10,10 +11,14 @@ import barnabas.client.CopyAdmin;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
+import barnabas.client.UserAdmin;
 import barnabas.sockets.ProcessHeap;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.ImportCredentialsRequest;
+import barnabas.wire.ImportCredentialsRequest.ImportedCredential;
+import barnabas.wire.ImportCredentialsResponse;
 import barnabas.wire.ImportRecordsResponse;
 import barnabas.wire.OwnTimestamps;
 import java.util.Collection;
@@ -29,6 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /// One side of a copy: blocking calls to a cluster, whose failures name that side. Its methods may
@@ -39,6 +45,7 @@ public final class Endpoint implements AutoCloseable {
   private static final int LOG_DIRS_WAIT_MS = 5_000;
   private static final int FETCH_WAIT_MS = 200;
   private static final int DELAYS_PER_CHECK = 10;
+  private static final int CREDENTIALS_PER_REQUEST = 1_000;
 
   /// Opens further connections.
   private final Supplier<BlockingAdmin> further;
@@ -287,6 +294,18 @@ public final class Endpoint implements AutoCloseable {
           ends.put(partition, result.endOffset());
         });
     return ends;
+  }
+
+  public void importCredentials(List<ImportedCredential> all) {
+    for (var part : all.stream().gather(Gatherers.windowFixed(CREDENTIALS_PER_REQUEST)).toList()) {
+      this.<ImportCredentialsResponse>ask(
+          (one, reply) -> new UserAdmin(one).restore(new ImportCredentialsRequest(part), reply));
+    }
+  }
+
+  /// See [Eviction#ofAll].
+  public void evictAll(String reason) {
+    new Eviction(admin, reason).ofAll();
   }
 
   public long wallMs() {

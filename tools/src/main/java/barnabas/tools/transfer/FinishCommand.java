@@ -10,7 +10,6 @@ import barnabas.client.TopicPartition;
 import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.MarksOutput;
 import barnabas.tools.output.Terminal;
-import barnabas.wire.ListGroupsResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -210,11 +209,7 @@ public final class FinishCommand implements Runnable {
     }
     Set<String> reading = groups.stream().map(GroupOffsets::group).collect(Collectors.toSet());
     List<String> active =
-        GroupOffsets.groupsOf(context.source()).stream()
-            .filter(group -> reading.contains(group.groupId()))
-            .filter(group -> !group.groupState().isEmpty() && !group.groupState().equals("Empty"))
-            .map(ListGroupsResponse.ListedGroup::groupId)
-            .toList();
+        GroupOffsets.runningIn(context.source()).stream().filter(reading::contains).toList();
     if (!active.isEmpty()) {
       notes.add(
           "the groups %s still run at the source; what they commit there from now on, they will read again here"

@@ -6,6 +6,7 @@ import barnabas.admin.connection.Lookups;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.CommittedOffset;
 import barnabas.client.CopyAdmin;
+import barnabas.client.GroupAdmin;
 import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.wire.AlterShareGroupOffsetsResponse;
@@ -58,7 +59,7 @@ public record GroupOffsets(
   /// The ids of the groups that have members.
   public static SortedSet<String> runningIn(Endpoint cluster) {
     return groupsOf(cluster).stream()
-        .filter(each -> !each.groupState().matches("Empty|Dead"))
+        .filter(GroupAdmin::hasMembers)
         .map(ListGroupsResponse.ListedGroup::groupId)
         .collect(Collectors.toCollection(TreeSet::new));
   }

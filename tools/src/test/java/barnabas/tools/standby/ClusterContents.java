@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// What `read_committed` clients see in a cluster of the model, and the rules for it.
+/// Reads the committed records of one cluster of the model, and checks the rules for them.
 record ClusterContents(Endpoint cluster) {
 
   static List<String> values(CheckedBatches fetched) {

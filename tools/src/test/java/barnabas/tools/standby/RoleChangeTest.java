@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.tools.backup.TestCluster;
+import barnabas.tools.transfer.GroupOffsets;
 import barnabas.wire.Uuid;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class RoleChangeTest extends StandbyFixture {
@@ -67,6 +69,40 @@ class RoleChangeTest extends StandbyFixture {
       assertThat(west.run("standby promote --execute").refused()).contains("groups g have members");
       west.run("standby promote --execute --keep-offsets g").done();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"classic", "consumer", "share"})
+  void theMembersThatDiedWithThePrimaryDoNotStopASwitchBack(String protocol) throws Exception {
+    east.produce("orders", "a:1");
+    east.run("queues set q --from earliest").done();
+    String group = protocol.equals("share") ? "q" : "g";
+    try (var client = east.client()) {
+      if (protocol.equals("share")) {
+        var worker = client.queueConsumer(Map.of("group.id", group));
+        worker.subscribe("orders");
+        east.await("a record", () -> !worker.poll(Duration.ofMillis(20)).isEmpty());
+      } else {
+        east.run("consume orders --group g").done();
+        var consumer = client.consumer(Map.of("group.id", group, "group.protocol", protocol));
+        consumer.subscribe("orders");
+        east.await(
+            "a member",
+            () ->
+                consumer.poll(Duration.ofMillis(20)).isEmpty()
+                    && !consumer.assignment().join().isEmpty());
+      }
+      copyTo(west);
+      east.copyFolders();
+    }
+    east.rollBack();
+    promote(west);
+    assertThat(GroupOffsets.runningIn(east.endpoint())).containsExactly(group);
+
+    standby(east, "rejoin --execute --save " + folder).done();
+
+    assertThat(GroupOffsets.runningIn(east.endpoint())).isEmpty();
+    standby(east, "switch --execute").done();
   }
 
   @Test

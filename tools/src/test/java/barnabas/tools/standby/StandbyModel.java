@@ -122,7 +122,7 @@ final class StandbyModel {
                 .toList());
   }
 
-  /// What the old primary has committed must be in the new one or in the file, and not in both.
+  /// Each committed record of the old primary must be in the new one or in the file, not in both.
   private void rejoin(List<String> promoted) {
     faults.end();
     awaitCondition(

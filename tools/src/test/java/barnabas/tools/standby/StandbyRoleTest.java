@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The rules that brokers enforce for a cluster's role.
 class StandbyRoleTest {
@@ -94,6 +96,19 @@ class StandbyRoleTest {
     assertThat(committed()).containsExactly(1L);
     world.runFor(15_000);
     assertThat(committed()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 7, 3_000_005})
+  void aPromotionRaisesTheLeaderEpochsAboveThoseOfTheSource(int ofSource) {
+    StandbyState promoting = become(Role.CLOSING, Role.CLOSED, Role.PROMOTING);
+
+    site.open(promoting, ofSource);
+    site.open(promoting, ofSource);
+
+    world.runFor(1_000);
+    assertThat(cluster.image().topic(INPUT.topic()).partitions())
+        .allSatisfy(each -> assertThat(each.leaderEpoch()).isEqualTo(ofSource + 1_000));
   }
 
   @Test

@@ -128,7 +128,15 @@ public record PointAnswers(
     return IntStream.range(0, topic.partitions().size())
         .mapToObj(index -> new PartitionId(topic.id(), index))
         .filter(id -> lacks(paused, image, id) || lacks(resumed, image, id))
-        .map(id -> "the coordinator of %s-%d is not available".formatted(topic.name(), id.index()))
+        .map(
+            id ->
+                "the coordinator of %s-%d %s"
+                    .formatted(
+                        topic.name(),
+                        id.index(),
+                        lacks(paused, image, id)
+                            ? "is loading, or busy with the point of another standby"
+                            : "has not stayed paused while the ends were read; its broker is overloaded, or can't commit"))
         .findFirst()
         .orElse("");
   }

@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// brokers. Owned by its shard's loop.
 public final class PointQueries {
 
-  private static final long TIMEOUT_MS = 1_000;
+  /// As long as a request may wait for a commit on a slow disk. A call to a broker that is fenced
+  /// fails at once, and a pause ends by its own limit.
+  public static final int TIMEOUT_MS = 10_000;
 
   private final Shard shard;
   private final List<Coordinators> coordinators;

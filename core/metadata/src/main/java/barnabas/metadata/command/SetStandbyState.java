@@ -6,17 +6,24 @@ import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.image.ImageEvents;
+import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
+import barnabas.metadata.image.Topic;
+import barnabas.metadata.schema.Event;
 import barnabas.wire.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
 
 /// Replaces the cluster's [StandbyState], unless another command has done so since the sender read
 /// it.
 ///
 /// @param state a valid [StandbyState#text]
-public record SetStandbyState(String state, long nowMs, boolean validateOnly)
+/// @param sourceLeaderEpoch at the end of a promotion, the highest that its last point has
+public record SetStandbyState(String state, long nowMs, int sourceLeaderEpoch, boolean validateOnly)
     implements Command.WithVerdict {
+  /// More than the elections that a partition of the source can have had since the last point.
+  private static final int EPOCH_SKIP = 1_000;
 
   @Override
   public Decision<Verdict> decide(Situation situation) {
@@ -29,8 +36,13 @@ public record SetStandbyState(String state, long nowMs, boolean validateOnly)
       return Decision.nothing(refusal);
     }
     String change = "the cluster's role changes from %s to %s, in epoch %d";
+    List<Event> events = new ArrayList<>();
+    if (before.role() == Role.PROMOTING && after.isPrimary()) {
+      skipLeaderEpochs(situation.image(), events);
+    }
+    events.add(ImageEvents.config(ConfigResource.ALL_BROKERS, StandbyState.KEY, after.text()));
     return new Decision<>(
-        List.of(ImageEvents.config(ConfigResource.ALL_BROKERS, StandbyState.KEY, after.text())),
+        events,
         Verdict.NONE,
         after.role() == before.role()
             ? List.of()
@@ -42,6 +54,30 @@ public record SetStandbyState(String state, long nowMs, boolean validateOnly)
   @Override
   public boolean repeatable() {
     return true;
+  }
+
+  /// Its events may be split over several log entries. That is safe, since the role changes last.
+  @Override
+  public boolean urgent() {
+    return true;
+  }
+
+  /// Gives new records higher leader epochs than any of the source's. A consumer that has read
+  /// records which this cluster lacks then detects that they were replaced (KIP-320), and does not
+  /// skip the new records at their offsets.
+  private void skipLeaderEpochs(ClusterImage image, List<Event> events) {
+    int used = Math.min(sourceLeaderEpoch, AdoptTopic.EPOCH_MAX);
+    for (Topic topic : image.topics().values()) {
+      for (int index = 0; isOwn(topic) && index < topic.partitions().size(); index++) {
+        PartitionState before = topic.partitions().get(index);
+        if (!before.isRecovering()) {
+          events.add(
+              ImageEvents.partition(topic.id(), index, before)
+                  .withLeaderEpoch(Math.addExact(Math.max(used, before.leaderEpoch()), EPOCH_SKIP))
+                  .withPartitionEpoch(before.partitionEpoch() + 1));
+        }
+      }
+    }
   }
 
   private static Verdict check(ClusterImage image, StandbyState before, StandbyState after) {
@@ -68,7 +104,10 @@ public record SetStandbyState(String state, long nowMs, boolean validateOnly)
   }
 
   private static boolean hasOwnTopics(ClusterImage image) {
-    return image.topics().values().stream()
-        .anyMatch(topic -> InternalTopic.named(topic.name()) == null);
+    return image.topics().values().stream().anyMatch(SetStandbyState::isOwn);
+  }
+
+  private static boolean isOwn(Topic topic) {
+    return InternalTopic.named(topic.name()) == null;
   }
 }

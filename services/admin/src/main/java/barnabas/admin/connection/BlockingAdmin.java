@@ -9,6 +9,7 @@ import barnabas.client.Admin;
 import barnabas.client.ClientSettings;
 import barnabas.client.ConfigAdmin.Resource;
 import barnabas.client.Connector;
+import barnabas.client.GroupAdmin;
 import barnabas.client.NodeAdmin;
 import barnabas.client.Reply;
 import barnabas.client.Topology;
@@ -289,7 +290,7 @@ public final class BlockingAdmin implements AutoCloseable {
       return !gone.isEmpty();
     }
     List<ListedGroup> found = groups().stream().filter(one -> one.groupId().equals(id)).toList();
-    if (found.stream().anyMatch(one -> !one.groupState().matches("Empty|Dead|"))) {
+    if (found.stream().anyMatch(GroupAdmin::hasMembers)) {
       throw new ToolFailure(ErrorCode.NON_EMPTY_GROUP, errorMessage(ErrorCode.NON_EMPTY_GROUP, ""));
     }
     return !found.isEmpty();

@@ -13,6 +13,7 @@ public final class InternalTopicCreation {
   private final ApiContext apis;
   private final String topic;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  private boolean isCreating;
 
   public InternalTopicCreation(ApiContext apis, String topic) {
     this.apis = apis;
@@ -30,7 +31,13 @@ public final class InternalTopicCreation {
       return;
     }
     waiting.add(() -> context.step(next));
-    if (waiting.size() == 1) {
+    begin();
+  }
+
+  /// Has the topic created if need be, and does not wait for it.
+  public void begin() {
+    if (!isCreating && !exists()) {
+      isCreating = true;
       CreateTopics.Wanted wanted = CreateTopics.Wanted.withDefaults(topic);
       apis.controller().submit(new CreateTopics(List.of(wanted), false), TIMEOUT_MS, _ -> goOn());
     }
@@ -39,6 +46,7 @@ public final class InternalTopicCreation {
   /// The controller's result is ignored: another node may have created the topic, and if not,
   /// clients retry.
   private void goOn() {
+    isCreating = false;
     while (!waiting.isEmpty()) {
       waiting.remove().run();
     }

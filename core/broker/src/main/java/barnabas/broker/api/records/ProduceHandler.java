@@ -3,11 +3,13 @@ package barnabas.broker.api.records;
 import barnabas.broker.activity.ProduceSampler;
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handler;
+import barnabas.broker.api.common.InternalTopicCreation;
 import barnabas.broker.api.common.RequestVerifier;
 import barnabas.broker.session.RequestContext;
 import barnabas.broker.shard.Shard;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;
 import barnabas.record.RecordBatch;
@@ -52,11 +54,14 @@ final class ProduceHandler implements Handler {
   private final ApiContext apis;
   private final Shard shard;
   private final ProduceSampler sampler;
+  private final InternalTopicCreation transactionState;
 
   ProduceHandler(ApiContext apis) {
     this.apis = apis;
     this.shard = apis.shard();
     this.sampler = apis.activity().sampler(shard);
+    this.transactionState =
+        new InternalTopicCreation(apis, InternalTopic.TRANSACTION_STATE.topicName());
   }
 
   @Override
@@ -64,6 +69,10 @@ final class ProduceHandler implements Handler {
     ProduceRequest request =
         DuplicatePartitions.resolve(ProduceRequest.read(context.body(), context.version()));
     ErrorCode refusal = refusal(context, request);
+    if (refusal == ErrorCode.NONE && request.transactionalId() != null) {
+      // A producer from another cluster would retry until a coordinator exists to refuse it.
+      transactionState.begin();
+    }
     PendingProduce appends =
         new PendingProduce(
             context, shard, sampler, request, verifier(request, context.version()), count(request));

@@ -38,7 +38,8 @@ record AlterStandbyHandler(Shard shard, ControllerClient controller) implements 
       String state = StandbyState.parse(request.state()).text();
       controller.submit(
           context,
-          new SetStandbyState(state, shard.loop().wallMs(), request.validateOnly()),
+          new SetStandbyState(
+              state, shard.loop().wallMs(), request.sourceLeaderEpoch(), request.validateOnly()),
           TIMEOUT_MS,
           verdict -> answer(context, verdict));
     } catch (IllegalArgumentException e) {

@@ -28,7 +28,7 @@ import barnabas.wire.TakeStandbyPointResponse;
 record TakeStandbyPointHandler(Shard shard, ControllerClient controller, PointQueries queries)
     implements Handler {
 
-  private static final int TIMEOUT_MS = 2_000;
+  private static final int TIMEOUT_MS = PointQueries.TIMEOUT_MS;
 
   @Override
   public void handle(RequestContext context) {
@@ -45,7 +45,7 @@ record TakeStandbyPointHandler(Shard shard, ControllerClient controller, PointQu
       StandbyState none = StandbyState.NONE;
       StandbyState first = none.next(none.role(), self.incarnationId().toString(), none.source());
       controller.submit(
-          context, new SetStandbyState(first.text(), 0, false), TIMEOUT_MS, _ -> take(context));
+          context, new SetStandbyState(first.text(), 0, 0, false), TIMEOUT_MS, _ -> take(context));
     } else {
       take(context);
     }
