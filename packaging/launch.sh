@@ -126,13 +126,14 @@ add_sizes() {
 
 # Appends the compiler, heap and collector of a standby's copier to `flags`. Any collector fills the whole heap with
 # garbage in the end, and this heap keeps the process below 512 MiB. G1 takes much less while the copier keeps up.
+# With a smaller -Xms, G1 would return the memory of each round's buffers, and page faults would cost a third of the CPU.
 # There is no ExitOnOutOfMemoryError, whose exit code 3 would mean that another copier has taken over.
 #   add_copier_flags OPTIONS
 add_copier_flags() {
   local all="$1 ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
   flags+=("${compiler_flags[@]}" -XX:TrimNativeHeapInterval=60000 -Xmx300m)
   [[ $all =~ -XX:(\+Use(Serial|G1|Parallel|Z|Shenandoah)|-UseG1)GC ]] ||
-    flags+=(-XX:-UseSerialGC "${g1_flags[@]}" -Xms48m -XX:MaxNewSize=32m)
+    flags+=(-XX:-UseSerialGC "${g1_flags[@]}" -Xms160m -XX:MaxNewSize=32m)
 }
 
 # Whether the arguments of `start`, a file among them or the environment name several controllers. This only chooses

@@ -35,6 +35,7 @@ public final class Cluster {
   private final Connector connector;
   private final ClientSettings settings;
   private final TreeMap<Integer, BrokerLink> links = new TreeMap<>();
+  private final TreeMap<Integer, List<BrokerLink>> furtherLinks = new TreeMap<>();
   private final List<BrokerLink> bootstrap = new ArrayList<>();
   private final SortedSet<String> wanted = new TreeSet<>();
   private final List<Runnable> listeners = new ArrayList<>();
@@ -208,6 +209,22 @@ public final class Cluster {
     overLink(brokerId, reply, link -> link.send(call, reply));
   }
 
+  /// The same over one of several connections to the broker.
+  ///
+  /// @param connection 0 for the usual one
+  <R extends ResponseMessage> void send(
+      int brokerId, int connection, Call<R> call, Reply<R> reply) {
+    if (connection == 0 || closed || !(links.get(brokerId) instanceof BrokerLink usual)) {
+      send(brokerId, call, reply);
+      return;
+    }
+    List<BrokerLink> further = furtherLinks.computeIfAbsent(brokerId, _ -> new ArrayList<>());
+    while (further.size() < connection) {
+      further.add(new BrokerLink(loop, connector, settings, brokerId, usual.address()));
+    }
+    further.get(connection - 1).send(call, reply);
+  }
+
   /// Sends a request that is not answered to a broker.
   <R extends ResponseMessage> void sendUnanswered(
       int brokerId, Call<R> call, Runnable sent, Reply<R> reply) {
@@ -273,7 +290,12 @@ public final class Cluster {
     if (known == null || !known.address().equals(address)) {
       links.put(brokerId, new BrokerLink(loop, connector, settings, brokerId, address));
       if (known != null) {
-        known.close("broker " + brokerId + " has moved to " + address);
+        String reason = "broker " + brokerId + " has moved to " + address;
+        List<BrokerLink> further = furtherLinks.remove(brokerId);
+        known.close(reason);
+        if (further != null) {
+          further.forEach(link -> link.close(reason));
+        }
       }
     }
   }
@@ -283,6 +305,7 @@ public final class Cluster {
     closed = true;
     timer.cancel();
     List<BrokerLink> all = new ArrayList<>(links.values());
+    furtherLinks.values().forEach(all::addAll);
     all.addAll(bootstrap);
     for (BrokerLink link : all) {
       link.close("the client is closed");

@@ -44,10 +44,20 @@ public record CopyAdmin(Admin admin) {
       Map<TopicPartition, Position> positions,
       Limits limits,
       Reply<SortedMap<TopicPartition, Fetched>> outcome) {
+    fetch(positions, limits, 1, outcome);
+  }
+
+  /// The same over several connections to each leader. The limits apply to each connection.
+  public void fetch(
+      Map<TopicPartition, Position> positions,
+      Limits limits,
+      int connections,
+      Reply<SortedMap<TopicPartition, Fetched>> outcome) {
     Map<Uuid, String> names = new TreeMap<>();
     positions.forEach((partition, position) -> names.put(position.topicId(), partition.topic()));
     new LeaderRequest<FetchResponse, Fetched>(
             admin.cluster(),
+            connections,
             partitions -> fetchCall(partitions, positions, limits),
             response -> fetched(response, names))
         .ask(positions.keySet(), outcome);

@@ -18,12 +18,22 @@ import java.util.function.Function;
 /// @param <R> a leader's response
 /// @param <A> the result for one partition
 ///
+/// @param connections a leader's partitions are divided among this many requests, each on a
+///   connection of its own
 /// @param call builds the request to the leader of these partitions
 /// @param parts extracts each partition's result from a response
 record LeaderRequest<R extends ResponseMessage, A>(
     Cluster cluster,
+    int connections,
     Function<List<TopicPartition>, Call<R>> call,
     Function<R, List<Part<A>>> parts) {
+
+  LeaderRequest(
+      Cluster cluster,
+      Function<List<TopicPartition>, Call<R>> call,
+      Function<R, List<Part<A>>> parts) {
+    this(cluster, 1, call, parts);
+  }
 
   /// Gets all requested results, or fails.
   void ask(Collection<TopicPartition> partitions, Reply<SortedMap<TopicPartition, A>> outcome) {
@@ -73,11 +83,22 @@ record LeaderRequest<R extends ResponseMessage, A>(
               cluster.refresh();
               partitions.forEach(this::withoutLeader);
             } else {
-              outstanding++;
-              cluster.send(leader, call.apply(partitions), Reply.of(this::learn, this::lost));
+              send(leader, partitions);
             }
           });
       settle();
+    }
+
+    private void send(int leader, List<TopicPartition> partitions) {
+      int count = Math.min(connections, partitions.size());
+      for (int connection = 0; connection < count; connection++) {
+        List<TopicPartition> share = new ArrayList<>();
+        for (int index = connection; index < partitions.size(); index += count) {
+          share.add(partitions.get(index));
+        }
+        outstanding++;
+        cluster.send(leader, connection, call.apply(share), Reply.of(this::learn, this::lost));
+      }
     }
 
     /// Fails immediately if the topic has a non-retriable error, instead of waiting for a leader.

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.wire.AlterShareGroupOffsetsRequest;
 import barnabas.wire.AlterShareGroupOffsetsResponse;
+import barnabas.wire.DeleteShareGroupOffsetsRequest;
+import barnabas.wire.DeleteShareGroupOffsetsResponse;
 import barnabas.wire.DescribeQueueRequest;
 import barnabas.wire.DescribeQueueResponse;
 import barnabas.wire.DescribeShareGroupOffsetsRequest;
@@ -12,6 +14,7 @@ import barnabas.wire.ShareGroupDescribeRequest;
 import barnabas.wire.ShareGroupDescribeResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -92,6 +95,20 @@ public record ShareAdmin(Admin admin) {
       }
     }
     return offsets;
+  }
+
+  /// Deletes the state that a group without members has in some topics.
+  public void deleteOffsets(String group, Set<String> topics, Reply<String> outcome) {
+    var request =
+        new DeleteShareGroupOffsetsRequest(
+            group, topics.stream().map(DeleteShareGroupOffsetsRequest.WantedTopic::new).toList());
+    admin
+        .groups()
+        .<DeleteShareGroupOffsetsResponse, DeleteShareGroupOffsetsResponse>at(
+            group,
+            admin.call(request, DeleteShareGroupOffsetsResponse.class),
+            Admin.Part.whole(DeleteShareGroupOffsetsResponse::errorMessage),
+            outcome.after(_ -> outcome.answered(group)));
   }
 
   /// Sets the start offsets of a group without members, which is created if need be.

@@ -13,6 +13,7 @@ import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.DescribeConfigsResponse;
 import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.FetchRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,27 @@ class AdminTest {
     assertThat(described.topic("t").partitions()).hasSize(5).allMatch(p -> p.leaderId() == 1);
     assertThat(described.topic("t").id()).isEqualTo(made.topicId());
     assertThat(without.topic("t").error()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+  }
+
+  @Test
+  void aFetchOverSeveralConnectionsAsksForEachPartitionOnceAndOutlastsTheLossOfOne() {
+    CreateTopicsResponse.CreatableTopicResult made =
+        done((a, reply) -> a.createTopic("t", 7, (short) -1, Map.of(), reply));
+    Map<TopicPartition, CopyAdmin.Position> positions = new TreeMap<>();
+    for (int index = 0; index < 7; index++) {
+      positions.put(new TopicPartition("t", index), new CopyAdmin.Position(made.topicId(), 0, -1));
+    }
+    world.runFor(1_000);
+    meddler.next(ApiKey.FETCH, new Action.Pass(), new Action.CutAfter());
+    var limits = new CopyAdmin.Limits(false, 0, 1 << 20, 0);
+
+    SortedMap<TopicPartition, CopyAdmin.Fetched> fetched =
+        done((a, reply) -> new CopyAdmin(a).fetch(positions, limits, 3, reply));
+
+    assertThat(fetched).containsOnlyKeys(positions.keySet());
+    assertThat(meddler.seen(ApiKey.FETCH).subList(0, 3))
+        .map(each -> ((FetchRequest) each.request()).topics().getFirst().partitions().size())
+        .containsExactlyInAnyOrder(3, 2, 2);
   }
 
   @Test

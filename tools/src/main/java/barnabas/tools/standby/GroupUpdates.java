@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -75,11 +76,27 @@ record GroupUpdates(Endpoint standby, Map<Uuid, TopicDefinition> topics, Set<Str
                 all -> {
                   all.keySet().removeIf(each -> uncovered.contains(each.topic()));
                   if (all.isEmpty()) {
-                    outcome.answered(group);
+                    deleteCoveredOfQueue(new ShareAdmin(admin), group, outcome);
                   } else {
                     admin.groups().deleteOffsets(group, all.keySet(), outcome);
                   }
                 }));
+  }
+
+  private void deleteCoveredOfQueue(ShareAdmin admin, String group, Reply<String> outcome) {
+    admin.offsets(
+        group,
+        outcome.after(
+            all -> {
+              Set<String> covered = new TreeSet<>();
+              all.keySet().forEach(each -> covered.add(each.topic()));
+              covered.removeAll(uncovered);
+              if (covered.isEmpty()) {
+                outcome.answered(group);
+              } else {
+                admin.deleteOffsets(group, covered, outcome);
+              }
+            }));
   }
 
   private void addUpdates(StagedGroup group, List<Request> updates) {

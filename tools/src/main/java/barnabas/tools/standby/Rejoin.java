@@ -47,8 +47,6 @@ record Rejoin(Site site, Site source, String sourceAddress) {
     StandbyState state = check();
     StandbyState.Source followed = followed(state);
     try (Claim claim = new Closing(site).close(state, followed)) {
-      // Until its session expires, a dead member would make its group refuse the source's offsets.
-      claim.endpoint().evictAll("the cluster becomes a standby");
       StagedPoint point = applyLastPoint(claim);
       List<TopicDivergence> topics = compare(followed, folder == null);
       List<TopicDivergence> diverged =
@@ -76,6 +74,8 @@ record Rejoin(Site site, Site source, String sourceAddress) {
           new StandbyState.Source(
               source.state().id(), sourceAddress, followed.selection(), followed.options());
       site.store(claim.state().next(Role.STANDBY, site.holder(), next), false);
+      // Until its session expires, a dead member would make its group refuse the source's offsets.
+      site.endpoint().evictAll("the cluster has become a standby", site.notes());
       return saved;
     }
   }

@@ -8,6 +8,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.ClusterAdmin;
 import barnabas.client.CopyAdmin;
+import barnabas.client.GroupAdmin;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
@@ -41,6 +42,10 @@ import org.jspecify.annotations.Nullable;
 /// be called by several threads.
 public final class Endpoint implements AutoCloseable {
   private static final int FETCH_BYTES_MIN = 1 << 20;
+
+  /// Linux's usual limit. A connection carries no more in one round trip.
+  private static final int SEND_BUFFER_BYTES = 4 << 20;
+
   private static final int SLOW_MS = 10_000;
   private static final int LOG_DIRS_WAIT_MS = 5_000;
   private static final int FETCH_WAIT_MS = 200;
@@ -272,9 +277,14 @@ public final class Endpoint implements AutoCloseable {
     return measured(
         (one, reply) -> {
           int leaders = Math.clamp(one.cluster().topology().brokers().size(), 1, positions.size());
-          int bytesMax = Math.max(FETCH_BYTES_MIN, bytesOfAll / leaders);
-          new CopyAdmin(one)
-              .fetch(positions, new CopyAdmin.Limits(readCommitted, waitMs, bytesMax, turn), reply);
+          int ofLeader = Math.max(FETCH_BYTES_MIN, bytesOfAll / leaders);
+          // A wait on a connection whose partitions have no records would delay the others.
+          int connections =
+              waitMs > 0
+                  ? 1
+                  : Math.min(Math.ceilDiv(ofLeader, SEND_BUFFER_BYTES), positions.size() / leaders);
+          var limits = new CopyAdmin.Limits(readCommitted, waitMs, ofLeader / connections, turn);
+          new CopyAdmin(one).fetch(positions, limits, connections, reply);
         });
   }
 
@@ -303,9 +313,18 @@ public final class Endpoint implements AutoCloseable {
     }
   }
 
-  /// See [Eviction#ofAll].
-  public void evictAll(String reason) {
-    new Eviction(admin, reason).ofAll();
+  /// Removes the members of all groups, and notes the groups for which that fails.
+  public void evictAll(String reason, Notes notes) {
+    var eviction = new Eviction(admin, reason);
+    for (var group : GroupOffsets.groupsOf(this).stream().filter(GroupAdmin::hasMembers).toList()) {
+      try {
+        eviction.ofAll(group);
+      } catch (ToolFailure failure) {
+        notes.add(
+            "%sthe members of group %s stay until their sessions expire: %s"
+                .formatted(label, group.groupId(), failure.getMessage()));
+      }
+    }
   }
 
   public long wallMs() {

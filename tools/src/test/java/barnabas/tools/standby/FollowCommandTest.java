@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.client.TopicPartition;
 import barnabas.client.UserAdmin;
+import barnabas.metadata.image.RecoveredImage;
+import barnabas.metadata.image.StandbyState.Role;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.tools.backup.TestCluster;
 import barnabas.tools.transfer.TopicDefinition;
@@ -147,6 +149,23 @@ class FollowCommandTest extends StandbyFixture {
     copyTo(west);
     promote(west);
     west.produce("history", "c:3");
+    assertThat(west.records("history")).containsExactly("a:1", "b:2", "c:3");
+  }
+
+  @Test
+  void aTieredTopicContinuesAtTheLeaderEpochsOfARecoveredSource() {
+    east.run(
+            "topics create history --config remote.storage.enable=true --config local.retention.bytes=0")
+        .done();
+    east.produce("history", "a:1", "b:2");
+    copyTo(west);
+    awaitRemoteOnly(west, 2);
+    var site = new Site(west.endpoint(), null, "promote", null);
+
+    site.open(site.setRole(site.state(), Role.PROMOTING), RecoveredImage.skipEpochs(5));
+
+    west.produce("history", "c:3");
+    awaitRemoteOnly(west, 3);
     assertThat(west.records("history")).containsExactly("a:1", "b:2", "c:3");
   }
 

@@ -207,6 +207,22 @@ class RoleChangeTest extends StandbyFixture {
   }
 
   @Test
+  void aDeletedQueueLosesItsPositionBesideTopicsThatAreNotCopied() {
+    east.produce("orders", "a:1");
+    east.produce("audit", "a:1");
+    east.run("queues set q --from earliest").done();
+    east.run("consume orders --queue q").done();
+    standby(west, "follow --once --topics orders").done();
+    standby(west, "switch --execute").done();
+    assertThat(GroupOffsets.of(east.endpoint(), "q", true).offsets()).isNotEmpty();
+
+    west.run("queues delete q").done();
+    copyTo(east);
+
+    assertThat(GroupOffsets.of(east.endpoint(), "q", true).offsets()).isEmpty();
+  }
+
+  @Test
   void aMistakenPromotionIsUndone() throws IOException {
     east.produce("orders", "a:sent");
     copyTo(west);

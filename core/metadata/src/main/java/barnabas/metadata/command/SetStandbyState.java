@@ -56,10 +56,10 @@ public record SetStandbyState(String state, long nowMs, int sourceLeaderEpoch, b
     return true;
   }
 
-  /// Its events may be split over several log entries. That is safe, since the role changes last.
+  /// A promotion's events may be split over several log entries, since the role changes last.
   @Override
   public boolean urgent() {
-    return true;
+    return StandbyState.parse(state).isPrimary();
   }
 
   /// Gives new records higher leader epochs than any of the source's. A consumer that has read

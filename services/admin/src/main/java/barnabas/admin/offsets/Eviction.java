@@ -3,7 +3,6 @@ package barnabas.admin.offsets;
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.client.Admin;
-import barnabas.client.GroupAdmin;
 import barnabas.client.GroupAdmin.Leaver;
 import barnabas.client.Reply;
 import barnabas.client.ShareAdmin;
@@ -13,7 +12,6 @@ import barnabas.wire.ShareGroupDescribeResponse;
 import barnabas.wire.ShareGroupHeartbeatResponse;
 import barnabas.wire.StreamsGroupHeartbeatResponse;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.BiConsumer;
 
 /// Removes members from groups of any type. A member that is still running joins again.
@@ -21,33 +19,30 @@ import java.util.function.BiConsumer;
 /// @param reason for the broker's log
 public record Eviction(BlockingAdmin admin, String reason) {
   private static final List<ErrorCode> HAS_LEFT =
-      List.of(ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.GROUP_ID_NOT_FOUND);
+      List.of(
+          ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.FENCED_INSTANCE_ID, ErrorCode.GROUP_ID_NOT_FOUND);
 
-  /// Removes all members of all groups.
-  public void ofAll() {
-    for (ListedGroup group : admin.groups().stream().filter(GroupAdmin::hasMembers).toList()) {
-      of(group, members(group));
-    }
+  public void ofAll(ListedGroup group) {
+    of(group, members(group));
   }
 
   /// A member that has left meanwhile counts as removed.
   public void of(ListedGroup group, List<Leaver> members) {
     String id = group.groupId();
-    for (Leaver member : members) {
-      switch (group.groupType().toLowerCase(Locale.ROOT)) {
-        case "share" ->
-            remove(
-                ShareGroupHeartbeatResponse.DEFAULT,
-                (one, reply) -> one.groups().removeShareMember(id, member.memberId(), reply));
-        case "streams" ->
-            remove(
-                StreamsGroupHeartbeatResponse.DEFAULT,
-                (one, reply) -> one.groups().removeStreamsMember(id, member.memberId(), reply));
-        default ->
-            remove(
-                members,
-                (one, reply) -> one.groups().removeMembers(id, List.of(member), reason, reply));
+    if (Lookups.isQueue(group)) {
+      for (Leaver each : members) {
+        remove(
+            ShareGroupHeartbeatResponse.DEFAULT,
+            (one, reply) -> one.groups().removeShareMember(id, each.memberId(), reply));
       }
+    } else if (group.groupType().equalsIgnoreCase("streams")) {
+      for (Leaver each : members) {
+        remove(
+            StreamsGroupHeartbeatResponse.DEFAULT,
+            (one, reply) -> one.groups().removeStreamsMember(id, each.memberId(), reply));
+      }
+    } else if (!members.isEmpty()) {
+      remove(members, (one, reply) -> one.groups().removeMembers(id, members, reason, reply));
     }
   }
 
