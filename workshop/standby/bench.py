@@ -62,7 +62,7 @@ def p99(sample: Callable[[], float], seconds: float) -> float:
     end, values = time.monotonic() + seconds, []
     while time.monotonic() < end:
         values.append(sample())
-        time.sleep(0.02)
+        time.sleep(0.01)
     return float(percentile(sorted(values), 0.99))
 
 
@@ -246,7 +246,7 @@ def report(alone: Figures, copier: Figures, mirror: Figures) -> None:
 
 
 def main() -> None:
-    with two_regions(1, ROUND_TRIP_MS) as (east, west):
+    with two_regions(1, ROUND_TRIP_MS, shares_hardware=False) as (east, west):
         bench = Bench(east, west, float(sys.argv[1]))
         # MirrorMaker goes first, since a standby would refuse its records. That also warms the brokers up.
         mirror = bench.mirror_maker()

@@ -4,6 +4,7 @@ import contextlib
 import ctypes
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import sys
@@ -18,6 +19,8 @@ from rig import folder, gone, say
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 JARS = ROOT / "target/standby"
 JAVA = pathlib.Path(os.environ["JAVA_HOME"]) / "bin/java"
+EMULATOR = ROOT / "workshop/harness/src/main/resources/barnabas/harness"
+GP3 = "125", "3000", "700"
 PORT, CONTROLLER_PORT = 9092, 9192
 CLONE_NEWNET = 0x40000000
 Process = subprocess.Popen[bytes]
@@ -44,6 +47,7 @@ class Region:
         self.address = ",".join(f"{host}:{PORT + node}" for node in range(size))
         self.nodes: dict[int, Process] = {}
         self.processes: list[Process] = []
+        self.data, self.cores = scratch, os.sched_getaffinity(0)
 
     @contextlib.contextmanager
     def inside(self) -> Iterator[None]:
@@ -57,7 +61,8 @@ class Region:
 
     def spawn(self, name: str, *command: object, **options: Any) -> Process:
         with self.inside():
-            self.processes.append(spawn(command, self.scratch / f"{self.name}-{name}.log", **options))
+            pinned = ("taskset", "--cpu-list", ",".join(map(str, self.cores)), *command)
+            self.processes.append(spawn(pinned, self.scratch / f"{self.name}-{name}.log", **options))
         return self.processes[-1]
 
     def run(self, *command: object) -> str:
@@ -86,7 +91,7 @@ class Region:
             settings = {"listeners": f"PLAINTEXT://0.0.0.0:{PORT + node}", "allow.insecure.public.listener": "true",
                         "advertised.listeners": f"PLAINTEXT://{self.host}:{PORT + node}",
                         "auto.create.topics.enable": "false", "group.initial.rebalance.delay.ms": "0",
-                        "log.dirs": str(self.scratch / f"{self.name}-{node}")}
+                        "log.dirs": str(self.data / f"{self.name}-{node}")}
             if self.size > 1:
                 voters = ",".join(f"{each}@127.0.0.1:{CONTROLLER_PORT + each}" for each in range(self.size))
                 settings |= {"node.id": str(node), "process.roles": "broker,controller",
@@ -114,7 +119,26 @@ class Region:
 
 
 @contextlib.contextmanager
-def two_regions(size: int, round_trip_ms: int) -> Iterator[tuple[Region, Region]]:
+def own_hardware(east: Region, west: Region) -> Iterator[None]:
+    """Gives each region half of the cores, and west an emulated cloud volume. This process runs in the east.
+
+    Otherwise east's latency would include the waits for a disk and cores that no real standby shares.
+    """
+    cores = sorted(east.cores)
+    east.cores, west.cores = set(cores[:max(1, len(cores) // 2)]), set(cores[len(cores) // 2:])
+    work, west.data = west.scratch / "emulator", west.scratch / "volume"
+    shutil.copytree(EMULATOR, work, ignore=lambda _, names: [each for each in names if "cloud-volume" not in each])
+    west.data.mkdir()
+    os.sched_setaffinity(0, west.cores)
+    with subprocess.Popen(["bash", work / "cloud-volume.sh", work, west.data, "xfs", *GP3], stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE, start_new_session=True) as script:
+        assert script.stdout and script.stdout.readline() == b"mounted\n", "can't mount an emulated volume"
+        os.sched_setaffinity(0, east.cores)
+        yield
+
+
+@contextlib.contextmanager
+def two_regions(size: int, round_trip_ms: int, shares_hardware: bool = True) -> Iterator[tuple[Region, Region]]:
     """East and west, with empty clusters that serve."""
     link, scratch = f"barnabas{os.getpid()}", folder("standby")
     far_link = ROOT / "workshop/trials/far-link/far-link"
@@ -123,14 +147,17 @@ def two_regions(size: int, round_trip_ms: int) -> Iterator[tuple[Region, Region]
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     subprocess.run([far_link, "up", link, str(round_trip_ms)], check=True)
     try:
-        for region in regions:
-            region.start()
-        until("the clusters", lambda: all(region.serves() for region in regions))
-        yield regions
+        with contextlib.ExitStack() as cleanup:
+            if not shares_hardware:
+                cleanup.enter_context(own_hardware(*regions))
+            cleanup.callback(lambda: kill(*regions[0].processes, *regions[1].processes))
+            for region in regions:
+                region.start()
+            until("the clusters", lambda: all(region.serves() for region in regions))
+            yield regions
     except BaseException:
         say(f"data and logs are in {scratch}")
         raise
     finally:
-        kill(*regions[0].processes, *regions[1].processes)
         subprocess.run([far_link, "down", link], check=True)
     gone(scratch)
