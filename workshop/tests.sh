@@ -274,9 +274,10 @@ check_browser() {
 
 check_docs() {
   case $1 in
+    build) site build ;;
     serve) site build && site serve ;;
     -h | --help) usage | grep -A 1 'check docs' ;;
-    -*) echo "usage: ./check docs [FOLDER | serve]" >&2 && exit 2 ;;
+    -*) echo "usage: ./check docs [FOLDER | build | serve]" >&2 && exit 2 ;;
     *)
       workshop/needs browser
       begin

@@ -18,7 +18,7 @@ jobs:
   linux:
     runs-on: ubuntu-24.04
     # The tests use Debian's packages of other clients, and some need root, namespaces and mounts.
-    container: &debian
+    container:
       image: buildpack-deps:bookworm
       options: --privileged --init
     timeout-minutes: 90
@@ -29,8 +29,7 @@ jobs:
           # The upgrade tests build the previous release.
           fetch-depth: 0
           persist-credentials: false
-      - &trust
-        run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - &java
         uses: actions/setup-java@v5
         with:
@@ -79,23 +78,3 @@ jobs:
       - *checkout
       - *java
       - *test-client
-
-  packages:
-    if: github.ref_type == 'tag' || github.event_name == 'workflow_dispatch'
-    needs: [linux, macos, windows]
-    runs-on: ubuntu-24.04
-    container: *debian
-    timeout-minutes: 45
-    steps:
-      - *checkout
-      - *trust
-      - *java
-      - run: apt-get update && apt-get install -y --no-install-recommends mmdebstrap
-      - run: ./barnabas package
-      - uses: actions/upload-artifact@v4
-        with:
-          name: packages
-          path: |
-            target/package/barnabas*
-            target/package/broker/barnabas*
-          if-no-files-found: error

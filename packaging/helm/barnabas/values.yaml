@@ -1,7 +1,7 @@
 # docs/deploy/kubernetes.md explains these values.
 
 image:
-  # No image is published: push yours to a registry that the cluster can reach.
+  # In a registry that the cluster can reach. The chart of a release names the image of that release.
   repository: barnabas
   # Default: the chart's appVersion.
   tag: ""
