@@ -4,6 +4,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.CopyAdmin;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Predecessors;
@@ -64,7 +65,7 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
               leaderEpoch,
               logs.stream().mapToLong(Log::nextProducerId).reduce(nextProducerId, Math::max),
               configs.entrySet().stream()
-                  .filter(each -> !each.getKey().endsWith(".throttled.replicas"))
+                  .filter(each -> !Configs.namesThrottledReplicas(each.getKey()))
                   .map(each -> new AdoptTopicRequest.AdoptedConfig(each.getKey(), each.getValue()))
                   .toList(),
               logs.stream()

@@ -165,7 +165,7 @@ final class Copier {
     }
     Pairing.requireSource(claim.state(), StandbyState.parse(point.state()));
     if (!hasCopiedSettings) {
-      settings.copy(point.metadataIndex());
+      settings.copy(point.metadataIndex(), topics.selection());
       hasCopiedSettings = true;
     }
     topics.update(point);
@@ -182,7 +182,7 @@ final class Copier {
       store(point, followers, timeMs);
     }
     if (settings.isDue(point.metadataIndex())) {
-      settings.copy(point.metadataIndex());
+      settings.copy(point.metadataIndex(), topics.selection());
     }
     return new Round(obstacles.isEmpty() ? "" : obstacles.getFirst(), followers.size());
   }

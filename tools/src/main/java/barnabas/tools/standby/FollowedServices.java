@@ -2,8 +2,6 @@ package barnabas.tools.standby;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
-import barnabas.client.StandbyAdmin;
-import barnabas.metadata.image.StandbyState;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.TopicSelection;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
@@ -33,10 +31,7 @@ record FollowedServices(Endpoint source, Endpoint standby) {
   }
 
   /// @throws ToolFailure if a change is refused, or as [#check] does
-  void copy() {
-    StandbyState state =
-        StandbyState.parse(standby.ask((one, reply) -> new StandbyAdmin(one).describe(reply)));
-    TopicSelection selection = TopicSelection.parse(state.source().selection());
+  void copy(TopicSelection selection) {
     Map<String, String> wanted = configs(source, ConfigAdmin.Resource.allBrokers());
     Map<String, String> present = configs(standby, ConfigAdmin.Resource.allBrokers());
     if (selectsConnect(selection)) {

@@ -12,6 +12,7 @@ import barnabas.metadata.acl.AccessPolicy;
 import barnabas.tools.transfer.ClusterSettings;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TopicSelection;
 import barnabas.wire.CreateAclsRequest.AclCreation;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
 import barnabas.wire.ErrorCode;
@@ -105,13 +106,15 @@ final class FollowedSettings {
     return passedMs > (sourceMetadataIndex == metadataIndex ? INTERVAL_MS_MAX : INTERVAL_MS_MIN);
   }
 
-  void copy(long sourceMetadataIndex) {
+  void copy(long sourceMetadataIndex, TopicSelection selection) {
     refusals.clear();
     Set<String> kept = keptPrincipals();
     if (!options.skipsUsers) {
       unlessRefused("users", () -> copyUsers(kept));
     }
-    unlessRefused("the start of Connect and SQL", new FollowedServices(source, standby)::copy);
+    unlessRefused(
+        "the start of Connect and SQL",
+        () -> new FollowedServices(source, standby).copy(selection));
     int known = refusals.size();
     ClusterSettings wanted = without(kept, ClusterSettings.of(source, refusals::add));
     ClusterSettings present = without(kept, ClusterSettings.of(standby, refusals::add));

@@ -93,6 +93,10 @@ final class FollowedTopics {
     return selects(selection, topic);
   }
 
+  TopicSelection selection() {
+    return selection;
+  }
+
   Collection<TopicDefinition> copies() {
     return copies.values();
   }

@@ -69,6 +69,7 @@ final class RejoinStandbyCommand implements Callable<Integer> {
         terminal.println("nothing was changed; add --execute to make this cluster a standby");
         return 0;
       }
+      UnsentRecords.requireWritable(folder);
       try {
         rejoin.run(folder).forEach(this::print);
       } catch (ToolFailure failure) {

@@ -44,6 +44,19 @@ record UnsentRecords(Site site, Site source, TopicDivergence divergence) {
   /// A promotion writes one marker for each open transaction, directly at the common end.
   private static final int PROMOTION_MARKERS_MAX = 100_000;
 
+  /// Checks a folder before the cluster is closed, and does not create it.
+  static void requireWritable(Path folder) {
+    Path existing = folder.toAbsolutePath();
+    while (!Files.exists(existing) && existing.getParent() instanceof Path parent) {
+      existing = parent;
+    }
+    if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
+      throw new ToolFailure(
+          "%s is not a folder that this user can write to; give another with --save"
+              .formatted(existing));
+    }
+  }
+
   long count() {
     return visit((_, _) -> {});
   }

@@ -338,7 +338,7 @@ public final class TargetTopics {
     ConfigKey key = CATALOGUE.topic(name);
     if (key == null) {
       return "Barnabas does not know it";
-    } else if (name.endsWith(".throttled.replicas") || IMPORT_KEYS.contains(name)) {
+    } else if (Configs.namesThrottledReplicas(name) || IMPORT_KEYS.contains(name)) {
       return "it belongs to the other cluster";
     } else if (name.equals("remote.log.copy.disable") && Boolean.parseBoolean(value.strip())) {
       return "the copy has yet to upload its records";

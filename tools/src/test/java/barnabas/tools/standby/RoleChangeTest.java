@@ -119,6 +119,9 @@ class RoleChangeTest extends StandbyFixture {
 
     assertThat(standby(west, "rejoin --execute").refused()).contains("newer primary");
     assertThat(standby(east, "rejoin").out()).contains("2 unsent records would be saved");
+    assertThat(standby(east, "rejoin --execute --save pom.xml/unsent").refused())
+        .contains("pom.xml is not a folder");
+    assertThat(east.run("standby status").out()).doesNotContain("closed");
     standby(east, "rejoin --execute --save " + saved).done();
     assertThat(east.run("standby promote --execute").refused())
         .contains("first copy is not complete");

@@ -284,6 +284,11 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     return entries;
   }
 
+  /// Whether a topic's config names replicas to throttle, and so means nothing in another cluster.
+  public static boolean namesThrottledReplicas(String key) {
+    return key.endsWith(".throttled.replicas");
+  }
+
   /// Whether a config of all brokers is the cluster's own state. It is not copied to another
   /// cluster, and stays when a client replaces all configs.
   public static boolean isClusterState(String key) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.broker.api.access.AdminAudit;
 import barnabas.broker.session.RequestContext;
 import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.StandbyState;
 import barnabas.wire.AlterConfigsRequest;
 import barnabas.wire.ApiKey;
@@ -64,7 +65,7 @@ public final class StandbyGate {
         .resources().stream()
             .filter(each -> isCopied(each.resourceType()))
             .flatMap(each -> each.configs().stream())
-            .anyMatch(each -> !each.name().endsWith(".throttled.replicas"));
+            .anyMatch(each -> !Configs.namesThrottledReplicas(each.name()));
   }
 
   private static boolean isCopied(byte resourceType) {
