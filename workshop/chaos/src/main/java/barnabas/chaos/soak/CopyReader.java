@@ -13,8 +13,9 @@ final class CopyReader {
   private final Turnovers turnovers;
   private final String topic;
 
-  CopyReader(SoakCluster cluster, Source source, Turnovers turnovers, String topic) {
-    this.consumer = cluster.consumer();
+  CopyReader(
+      KafkaConsumer<String, String> consumer, Source source, Turnovers turnovers, String topic) {
+    this.consumer = consumer;
     this.source = source;
     this.turnovers = turnovers;
     this.topic = topic;

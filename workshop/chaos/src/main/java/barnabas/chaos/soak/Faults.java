@@ -13,13 +13,15 @@ import java.util.Random;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 
-/// Kills, stops and pauses nodes 1 and 2, and pauses the store. A fault waits until the cluster and
-/// the workloads have recovered, so a busy machine gets fewer. Owned by its thread.
+/// Kills, stops and pauses nodes 1 and 2, pauses the store, and silences the standby's link. A
+/// fault waits until the cluster and the workloads have recovered, so a busy machine gets fewer.
+/// Owned by its thread.
 final class Faults {
   private static final long OVERDUE_MS_MAX = 40_000;
 
   private final List<Fault> remaining = new ArrayList<>();
   private final SoakCluster cluster;
+  private final SlowLink link;
   private final Rounds rounds;
   private final Report report;
   private final Turnovers turnovers;
@@ -32,11 +34,19 @@ final class Faults {
     PAUSE,
     KILL_AND_PAUSE_OTHER,
     PAUSE_BOTH,
-    PAUSE_STORE
+    PAUSE_STORE,
+    SILENCE_LINK
   }
 
-  Faults(SoakCluster cluster, Rounds rounds, Report report, Turnovers turnovers, Random random) {
+  Faults(
+      SoakCluster cluster,
+      SlowLink link,
+      Rounds rounds,
+      Report report,
+      Turnovers turnovers,
+      Random random) {
     this.cluster = cluster;
+    this.link = link;
     this.rounds = rounds;
     this.report = report;
     this.turnovers = turnovers;
@@ -76,10 +86,13 @@ final class Faults {
       node.kill();
     } else if (fault == Fault.STOP && node.stop(Duration.ofMinutes(3)) == Node.RUNNING) {
       report.fail("node " + id + " did not stop");
+    } else if (fault == Fault.SILENCE_LINK) {
+      // Sometimes longer than a request's timeout.
+      link.silence(4L * durationMs);
     }
     List<Node> paused =
         switch (fault) {
-          case KILL, STOP -> List.of();
+          case KILL, STOP, SILENCE_LINK -> List.of();
           case PAUSE -> List.of(node);
           case KILL_AND_PAUSE_OTHER -> List.of(other);
           case PAUSE_BOTH -> List.of(node, other);

@@ -43,7 +43,7 @@ record Operations(SoakCluster cluster, Turnovers turnovers) {
   /// Removes a replica, and adds it again as the preferred leader.
   void reassign() throws Exception {
     List<String> topics =
-        Program.with(Source.COMPACTED, Source.NUMBERS, Source.TIERED, "copy-consumer");
+        Program.with(Source.COMPACTED, Source.NUMBERS, Source.TIERED, Source.HELD, "copy-consumer");
     int count = (int) turnovers.count(Turnovers.Kind.REASSIGNMENTS);
     var partition = new TopicPartition(topics.get(count % topics.size()), 0);
     var replicas = new ArrayList<>(List.of(1, 2, 3));

@@ -1,6 +1,7 @@
 package barnabas.chaos.soak;
 
 import static barnabas.chaos.soak.SoakCluster.OLD_NODE;
+import static barnabas.chaos.soak.SoakCluster.STANDBY_NODE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.chaos.soak.Levels.Measure;
@@ -45,14 +46,16 @@ final class Sampler {
   private final AtomicLong takeovers = new AtomicLong();
   private final Map<String, Long> pids = new ConcurrentHashMap<>();
   private final SoakCluster cluster;
+  private final Standby standby;
   private final Report report;
   private final Levels levels;
   private final Turnovers turnovers;
   private final PrintStream csv;
 
-  Sampler(SoakCluster cluster, Report report, Levels levels, Turnovers turnovers)
+  Sampler(SoakCluster cluster, Standby standby, Report report, Levels levels, Turnovers turnovers)
       throws IOException {
     this.cluster = cluster;
+    this.standby = standby;
     this.report = report;
     this.levels = levels;
     this.turnovers = turnovers;
@@ -109,6 +112,8 @@ final class Sampler {
   void sample(long timeMs) throws Exception {
     present.forEach((kind, count) -> judge(timeMs, "live " + kind, Measure.COUNT, count));
     sampleFolders(timeMs);
+    sampleProcess(timeMs, STANDBY_NODE, "copier", standby.copierPid());
+    sampleProcess(timeMs, STANDBY_NODE, "standby", cluster.node(STANDBY_NODE).pid());
     for (int id = OLD_NODE; id > 0; id--) {
       for (var each : processes(id).entrySet()) {
         sampleProcess(timeMs, id, each.getKey(), each.getValue());
@@ -130,7 +135,7 @@ final class Sampler {
       Program.run(
           cluster.file(""),
           "",
-          List.of("cp", "-R", "data1", "data2", "data3", "store", copy.toString()));
+          List.of("cp", "-R", "data1", "data2", "data3", "data4", "store", copy.toString()));
       Map<String, Long> all = processes(OLD_NODE);
       all.put("clients", ProcessHandle.current().pid());
       for (var each : all.entrySet()) {
@@ -149,7 +154,7 @@ final class Sampler {
   }
 
   private void sampleFolders(long timeMs) throws Exception {
-    for (int id = 1; id <= 3; id++) {
+    for (int id = 1; id <= STANDBY_NODE; id++) {
       // The metadata log swings between 0 and 4 MiB, and its snapshots are counted.
       judgeFolder(
           timeMs, "disk of node " + id, matching(files("data" + id), "(?!metadata/.*\\.log).*"));
@@ -172,6 +177,7 @@ final class Sampler {
     judge(timeMs, "internal topics", Measure.TOPIC_KIB, kib(matching(data, "(_|barnabas-).*")));
     Map<String, Long> bucket = files(BUCKET);
     judgeFolder(timeMs, "bucket: tiers and state", matching(bucket, "main/(?!iceberg/).*"));
+    judgeFolder(timeMs, "bucket: standby", matching(bucket, "standby/.*"));
     judgeFolder(timeMs, "bucket: backups", matching(bucket, "backups/.*"));
     // The rows of an appending table are never deleted, so only the number of its files can level
     // off.
@@ -181,7 +187,7 @@ final class Sampler {
     write(timeMs, "bucket: appended rows", Measure.STORED_KIB, kib(matching(bucket, appended)));
   }
 
-  /// Only the old node's processes live long enough to be judged.
+  /// Only the processes of the old node and the standby live long enough to be judged.
   private void sampleProcess(long timeMs, int id, String role, long pid) throws Exception {
     String subject = "node " + id + " " + role;
     String status = Files.readString(Path.of("/proc/" + pid + "/status"));
@@ -191,7 +197,7 @@ final class Sampler {
     try (Stream<Path> open = Files.list(Path.of("/proc/" + pid + "/fd"))) {
       values.put(Measure.OPEN_FILES, open.count());
     }
-    if (id == OLD_NODE) {
+    if (id == OLD_NODE || id == STANDBY_NODE) {
       reportRestart(subject, pid);
       // A histogram follows a full collection.
       String histogram = jcmd(pid, "GC.class_histogram");

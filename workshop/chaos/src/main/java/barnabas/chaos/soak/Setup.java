@@ -74,6 +74,11 @@ final class Setup {
     }
     cluster.createTopic(Source.TIERED, Source.LANES, retention);
     cluster.createTopic(
+        Source.HELD,
+        Source.LANES,
+        "retention.ms=" + HeldReader.RETENTION_MS,
+        "retention.holds=" + HeldReader.GROUP);
+    cluster.createTopic(
         QueueWorkload.DEAD_LETTERS, 1, retention, "errors.deadletterqueue.group.enable=true");
     for (String topic : Source.COMPACTED) {
       cluster.createTopic(

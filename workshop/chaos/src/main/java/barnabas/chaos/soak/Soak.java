@@ -2,6 +2,7 @@ package barnabas.chaos.soak;
 
 import barnabas.chaos.process.Pause;
 import barnabas.harness.Folders;
+import barnabas.sim.check.Violation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -24,7 +25,7 @@ public final class Soak {
       passed = report.conclude();
       cluster.stop();
       if (passed) {
-        Stream.of("build", "store", "data1", "data2", "data3")
+        Stream.of("build", "store", "data1", "data2", "data3", "data4")
             .map(cluster::file)
             .forEach(Folders::discard);
       }
@@ -40,14 +41,16 @@ public final class Soak {
     Setup.run(cluster, report);
     var levels = new Levels();
     var turnovers = new Turnovers();
-    var sampler = new Sampler(cluster, report, levels, turnovers);
+    var standby = new Standby(cluster, report);
+    var sampler = new Sampler(cluster, standby, report, levels, turnovers);
     var rounds = new Rounds(report, sampler::saveEvidence);
     var source = new Source(cluster);
     startCopies(rounds, cluster, source, turnovers);
     rounds.awaitRounds(Rounds.nowMs());
     report.print("records flow, and the clock starts");
     startOtherWorkloads(rounds, cluster, source, turnovers, report);
-    var faults = new Faults(cluster, rounds, report, turnovers, new Random(seed));
+    startStandbyChecks(rounds, standby, source, turnovers);
+    var faults = new Faults(cluster, standby.link(), rounds, report, turnovers, new Random(seed));
     long startMs = Rounds.nowMs();
     long lengthMs = minutes * 60_000L;
     rounds.start("faults", 10, () -> faults.inject(startMs + lengthMs));
@@ -73,6 +76,11 @@ public final class Soak {
     }
     report.print("checking the last records");
     rounds.finish();
+    try {
+      standby.promote();
+    } catch (Violation e) {
+      report.fail("the standby: " + e.getMessage());
+    }
     report.print(
         "%,d records in each partition%nturnovers: %s%nrounds/retries: %s%n%s"
             .formatted(source.sent(), turnovers, rounds, levels.table(lengthMs)));
@@ -94,13 +102,24 @@ public final class Soak {
     }
     rounds.start("streams", 0, copiers::stream);
     for (String topic : Setup.COPIES) {
-      rounds.start(topic, 15, new CopyReader(cluster, source, turnovers, topic)::catchUp);
+      rounds.start(
+          topic, 15, new CopyReader(cluster.consumer(), source, turnovers, topic)::catchUp);
+    }
+  }
+
+  private static void startStandbyChecks(
+      Rounds rounds, Standby standby, Source source, Turnovers turnovers) {
+    rounds.start("drills", 60, () -> standby.drill(turnovers));
+    for (String topic : Setup.COPIES) {
+      var reader = new CopyReader(standby.consumer(), source, turnovers, topic);
+      rounds.start("standby-" + topic, 30, reader::catchUp);
     }
   }
 
   private static void startOtherWorkloads(
       Rounds rounds, SoakCluster cluster, Source source, Turnovers turnovers, Report report) {
     rounds.start("queue", 30, new QueueWorkload(cluster, source)::catchUp);
+    rounds.start("holds", 75, new HeldReader(cluster, source, turnovers)::catchUp);
     var replays = new Replays(cluster, source, report);
     rounds.start("retention", 50, () -> replays.retained(Source.NUMBERS));
     rounds.start("tiers", 55, () -> replays.retained(Source.TIERED));

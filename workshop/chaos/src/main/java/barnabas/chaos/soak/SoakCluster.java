@@ -7,6 +7,7 @@ import barnabas.harness.Certificates;
 import barnabas.harness.JavaProcess;
 import barnabas.harness.LocalCluster;
 import barnabas.harness.Node;
+import barnabas.harness.Ports;
 import barnabas.harness.Program;
 import barnabas.harness.StoreServer;
 import barnabas.security.tls.TlsContext;
@@ -22,12 +23,14 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -47,6 +50,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 final class SoakCluster {
   /// The node that never restarts.
   static final int OLD_NODE = 3;
+
+  /// The only node of another cluster, which is the standby.
+  static final int STANDBY_NODE = 4;
 
   static final ObjectMapper JSON = new ObjectMapper();
 
@@ -71,7 +77,11 @@ final class SoakCluster {
     METRICS(40),
     CONNECT(50),
     SQL(60),
-    POSTGRES(70);
+    POSTGRES(70),
+    /// The listener for the standby's copier.
+    BEHIND_LINK(80),
+    /// Its advertised port, which belongs to the [SlowLink].
+    LINK(90);
 
     private final int offset;
 
@@ -124,8 +134,13 @@ final class SoakCluster {
               "node.id=" + id,
               "log.dirs=" + file("data" + id),
               "controller.quorum.voters=" + LocalCluster.voters(addresses(Port.VOTER)),
-              "listeners=BROKERS://%s,VOTERS://%s"
-                  .formatted(address(id, Port.BROKER), address(id, Port.VOTER)),
+              "listeners=BROKERS://%s,VOTERS://%s,FAR://%s"
+                  .formatted(
+                      address(id, Port.BROKER),
+                      address(id, Port.VOTER),
+                      address(id, Port.BEHIND_LINK)),
+              "advertised.listeners=BROKERS://%s,FAR://%s"
+                  .formatted(address(id, Port.BROKER), address(id, Port.LINK)),
               "schema.registry.listener=" + url(id, Port.REGISTRY),
               "metrics.listener=" + url(id, Port.METRICS),
               "connect.listener=" + url(id, Port.CONNECT),
@@ -136,17 +151,46 @@ final class SoakCluster {
               "sql.listener=" + url(id, Port.SQL),
               "sql.postgres.listener=" + address(id, Port.POSTGRES),
               "remote.log.storage.url=" + store.url());
-      var node =
-          new Node(
-              (_, file) ->
-                  Program.with(
-                      OWN_SESSION, file("build/barnabas").toString(), "start", file.toString()),
-              file("node" + id + ".log"),
-              settings);
-      node.addEnvironment(StoreServer.CLIENT_VARIABLES);
-      node.useLoops(4);
-      nodes.add(node.start());
+      nodes.add(process("node" + id, settings, file -> List.of("start", file.toString())));
     }
+    startStandby(shared);
+  }
+
+  private void startStandby(String shared) throws IOException {
+    int id = STANDBY_NODE;
+    List<String> settings =
+        Program.with(
+            shared.lines().toList(),
+            "node.id=" + id,
+            "log.dirs=" + file("data" + id),
+            "controller.quorum.voters=%d@%s".formatted(id, address(id, Port.VOTER)),
+            "listeners=BROKERS://%s,VOTERS://%s"
+                .formatted(address(id, Port.BROKER), address(id, Port.VOTER)),
+            "default.replication.factor=1",
+            "schema.registry.listener=" + url(id, Port.REGISTRY),
+            "connect.enable=false",
+            "sql.listener=" + url(id, Port.SQL),
+            "sql.postgres.listener=" + address(id, Port.POSTGRES),
+            "remote.log.storage.url=" + store.url().replace("/main?", "/standby?"));
+    nodes.add(
+        process("node" + id, settings, file -> List.of("start", file.toString()))
+            .awaitReady(Duration.ofMinutes(2), () -> Ports.listens(port(id, Port.BROKER))));
+  }
+
+  /// Starts a command of the product.
+  ///
+  /// @param arguments gets the file with the settings
+  Node process(String name, List<String> settings, Function<Path, List<String>> arguments)
+      throws IOException {
+    List<String> launcher = Program.with(OWN_SESSION, file("build/barnabas").toString());
+    var node =
+        new Node(
+            (_, file) -> Program.with(launcher, arguments.apply(file).toArray(String[]::new)),
+            file(name + ".log"),
+            settings);
+    node.addEnvironment(StoreServer.CLIENT_VARIABLES);
+    node.useLoops(4);
+    return node.start();
   }
 
   void stop() {
@@ -172,7 +216,11 @@ final class SoakCluster {
   }
 
   String address(int id, Port port) {
-    return "127.0.0.1:" + (firstPort + port.offset + id);
+    return "127.0.0.1:" + port(id, port);
+  }
+
+  int port(int id, Port port) {
+    return firstPort + port.offset + id;
   }
 
   String url(int id, Port port) {
@@ -187,8 +235,7 @@ final class SoakCluster {
 
   boolean servesNewestCertificate(Port port) throws Exception {
     try (var socket =
-        (SSLSocket)
-            tls.getSocketFactory().createSocket("localhost", firstPort + port.offset + OLD_NODE)) {
+        (SSLSocket) tls.getSocketFactory().createSocket("localhost", port(OLD_NODE, port))) {
       socket.setSoTimeout(30_000);
       byte[] served = socket.getSession().getPeerCertificates()[0].getEncoded();
       // A resumed session would show its first certificate.
@@ -315,7 +362,7 @@ final class SoakCluster {
         login(user));
   }
 
-  private List<String> addresses(Port port) {
+  List<String> addresses(Port port) {
     return Stream.of(1, 2, 3).map(id -> address(id, port)).toList();
   }
 }

@@ -27,6 +27,7 @@ final class Source {
 
   static final String NUMBERS = "numbers";
   static final String TIERED = "tiered";
+  static final String HELD = "held";
   static final List<String> COMPACTED = List.of("compacted", "compacted-tiered");
   static final String FILE = "lines.txt";
 
@@ -89,8 +90,9 @@ final class Source {
     var records = new ArrayList<ProducerRecord<String, String>>();
     for (int lane = 0; lane < LANES; lane++) {
       String value = new Numbered(lane, n).json();
-      records.add(new ProducerRecord<>(NUMBERS, lane, nowMs, "lane" + lane, value));
-      records.add(new ProducerRecord<>(TIERED, lane, nowMs, "lane" + lane, value));
+      for (String topic : List.of(NUMBERS, TIERED, HELD)) {
+        records.add(new ProducerRecord<>(topic, lane, nowMs, "lane" + lane, value));
+      }
       Files.writeString(cluster.file(FILE), value + "\n", StandardOpenOption.APPEND);
     }
     for (String topic : COMPACTED) {

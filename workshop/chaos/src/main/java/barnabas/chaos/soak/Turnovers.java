@@ -34,6 +34,8 @@ final class Turnovers {
     TENANTS(200),
     THROTTLES(100),
     REASSIGNMENTS(100),
+    RELEASES_OF_A_HOLD(50),
+    DRILLS(50),
     BACKUPS(15),
     FAULTS(30);
 
