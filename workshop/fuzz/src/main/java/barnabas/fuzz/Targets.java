@@ -18,6 +18,8 @@ enum Targets {
   TIERS(TierTarget.class, "record replica log.producer"),
   EVENTS(EventTarget.class, "metadata.image"),
   TEXTS(TextTarget.class, "auth client metadata.config objects http console tables"),
+  VALUES(ValueTarget.class, "console.records schemas objects tables sql"),
+  STANDBY(StandbyTarget.class, "wire metadata"),
   ROWS(RowTarget.class, "tables schemas sql.format");
 
   private static final ClassLoader LOADER = new ChecksumlessLoader();
