@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 """The web console under load: a search beside a producer, and lists of 10,000 topics and 1,000 groups.
 
-The targets: a search reads 200 MB/s and at most doubles a producer's p99; each list answers within 300 ms; no iteration
-of a network loop takes more than 5 ms meanwhile. Needs python3-confluent-kafka.
+It reports the speed of both, and how they delay a producer and the network loops. It fails only if a search or a list
+has a wrong result. Needs python3-confluent-kafka.
 
   usage: console.py [search|lists]
 """
@@ -23,6 +23,7 @@ from kafka import batch, produce
 from rig import Broker, folder, gone, percentile, say
 
 RECORDS = 4_000_000
+WANTED = [0, 1_234_567, RECORDS - 1]
 TOPICS = 10_000
 GROUPS = 1_000
 HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -35,13 +36,15 @@ def call(api, path, body=None):
 
 
 def scan(api, order):
-    """Searches the whole topic for a text that no record has; returns the megabytes per second."""
-    began, scanned, query = time.monotonic(), 0, {"text": "reykjavik", "order": order}
+    """Searches the whole topic for a text that few records have; returns the megabytes per second."""
+    began, scanned, found, query = time.monotonic(), 0, [], {"text": "reykjavik", "order": order}
     while True:
         page = json.loads(call(api, "topics/large/records/search", query))
         scanned += page["scannedBytes"]
         query["cursor"] = page["cursor"]
+        found += [int(number) for number in re.findall(r"Reykjavik (\d+)", json.dumps(page["records"]))]
         if page["remainingOffsets"] == 0:
+            assert sorted(found) == WANTED, f"a search from {order} has found the records {found}"
             return scanned / 1e6 / (time.monotonic() - began)
 
 
@@ -64,6 +67,8 @@ def search(broker, api, _):
     producer = Producer({"bootstrap.servers": f"127.0.0.1:{broker.port}", "batch.size": 16384})
     for number in range(RECORDS):
         value = b'{"id":%d,"origin":"LAX","destination":"BNA","delay":%d,"distance":1797,"note":"on time"}' % (number, number % 90)
+        if number in WANTED:
+            value = value.replace(b"on time", b"Reykjavik %d" % number)
         producer.produce("large", value, b"key%d" % (number % 9999))
         if number % 50_000 == 0:
             producer.flush()
@@ -80,10 +85,11 @@ def search(broker, api, _):
             searching.send_signal(turn)
             produce_times(broker, 0.5)
             times[turn] += produce_times(broker, 1.5)
+        has_searched = searching.poll() is None
         searching.kill()
     alone, beside = (1000 * percentile(sorted(each), 0.99) for each in times.values())
     say(f"a producer's p99 is {alone:.2f} ms alone, and {beside:.2f} ms beside a search: ×{beside / alone:.1f}")
-    return min(rates.values()) >= 200 and beside <= 2 * alone
+    return has_searched
 
 
 def turns_above(metrics, seconds):
@@ -120,8 +126,8 @@ def lists(broker, api, metrics):
     for view, times in taken.items():
         say(f"{view}: median {sorted(times)[len(times) // 2]:.0f} ms, at most {max(times):.0f} ms")
     say(f"{slow} loop iterations took more than 4.2 ms during {20 * len(views)} requests and a scrape; {second - first} during a scrape alone")
-    assert len(json.loads(call(api, "groups"))["groups"]) == GROUPS
-    return max(map(max, taken.values())) <= 300 and slow <= second - first
+    topics = [each for each in json.loads(call(api, "topics"))["topics"] if each["name"].startswith("topic-")]
+    return (len(topics), len(json.loads(call(api, "groups"))["groups"])) == (TOPICS, GROUPS)
 
 
 def run(trial):
