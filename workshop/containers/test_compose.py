@@ -4,9 +4,10 @@ import json
 import socket
 import struct
 
-from engine import ROOT, EngineCase, barnabas, compose, get, resolve, run, until
+from engine import HOME, ROOT, EngineCase, barnabas, compose, get, resolve, run, until
 
 FILES = ROOT / "packaging/compose"
+EARLIER = {"0.3": "f3cb6aa3", "0.4": "7b3516f45"}
 QUERY = "SELECT name FROM people LIMIT 1"
 STREAM = "CREATE STREAM people (name STRING) WITH (kafka_topic='people', value_format='JSON')"
 
@@ -86,6 +87,22 @@ class ThreeNodes(ComposeCase):
         run("podman", "run", "--user=1234:1234", "--group-add=0", "--entrypoint=grep",
             "-v", "barnabas-cluster_tables:/var/lib/barnabas-tables:ro", "barnabas",
             "-rl", "PAR1", table["metadata"]["location"].removeprefix("file:"))
+
+
+class EarlierReleases(ComposeCase):
+    def test_their_files_start_this_image_unchanged(self):
+        for release, commit in EARLIER.items():
+            for name, address in ("one-node", "127.0.0.1:9092"), ("three-nodes", "127.0.0.1:9093"):
+                with self.subTest(release=release, file=name):
+                    file = HOME / f"{name}-{release}.yaml"
+                    file.write_text(run("git", "-C", ROOT, "show", f"{commit}:packaging/compose/{name}.yaml").stdout)
+                    try:
+                        self.up(file)
+                        self.assert_sql_answers(address)
+                        self.assertIn("people", get("http://127.0.0.1:9481/console/api/v1/topics"))
+                        barnabas("cluster", "-b", address)
+                    finally:
+                        self.tearDown()
 
 
 class Standby(ComposeCase):

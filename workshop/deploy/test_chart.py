@@ -241,6 +241,29 @@ class Defaults(KubernetesCase):
             self.assertIn(f'job="{NAMESPACE}/barnabas"', rule["expr"])
 
 
+class Release03(KubernetesCase):
+    COMMIT = "f3cb6aa3"
+
+    def test_its_chart_starts_this_image_and_its_values_start_this_chart(self):
+        archive = self.folder / "earlier.tar"
+        run("git", "-C", CHART.parents[2], "archive", "-o", archive, self.COMMIT, "packaging/helm")
+        run("tar", "-xf", archive, "-C", self.folder)
+        run("helm", "install", "barnabas", self.folder / "packaging/helm/barnabas", "-f", "-",
+            stdin=json.dumps(BROKER_ONLY))
+        self.await_rollout()
+        self.pods["barnabas-0"].container.exec("barnabas", "produce", "orders", stdin="one\n")
+
+        # This takes the earlier chart's defaults too, and so lacks all values that are new.
+        run("helm", "upgrade", "barnabas", CHART, "--reuse-values")
+        self.await_rollout()
+
+        self.assertEqual(self.pods["barnabas-1"].container.exec("barnabas", "consume", "orders").stdout, "one\n")
+
+
+class Release04(Release03):
+    COMMIT = "7b3516f45"
+
+
 class SingleNode(KubernetesCase):
     def test_a_node_port_serves_clients_tables_are_written_and_sql_stays_off(self):
         self.create_shared_claim("lake")
