@@ -11,9 +11,10 @@ case $OSTYPE/${LANGUAGE:-}${LC_ALL:-${LC_MESSAGES:-${LANG:-}}} in
   linux*) export LC_ALL=C.UTF-8 LANGUAGE= ;;
 esac
 
-base_flags=(-XX:-UsePerfData -Xlog:disable -Xlog:all=error:stderr
-  --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
-  --add-opens=java.base/sun.nio.ch=ALL-UNNAMED)
+# Those that JavaCommands gives a child process too. A JVM rejects a start-up cache that was made with other modules open.
+child_flags=(-XX:-UsePerfData -Xlog:disable -Xlog:all=error:stderr
+  --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+base_flags=("${child_flags[@]}" --add-opens=java.base/sun.nio.ch=ALL-UNNAMED)
 common_flags=(-XX:+UseSerialGC "${base_flags[@]}")
 # The optimizing compiler inlines less than usual, which saves more than half of its work. Otherwise it takes half of the CPU
 # in a broker's first minute, and while clients wait for a fail-over of 10,000 partitions.
@@ -223,7 +224,7 @@ make_sql_caches() (
     address=$(sed -n 's|^ *listens at *PLAINTEXT://||p' "$1")
   done
   record_cache "$lib/sql/server/server.aot" "$1" \
-    "$java" -XX:AOTCacheOutput="$lib/sql/server/server.aot" "${common_flags[@]}" -Xmx512m "${own[@]}" \
+    "$java" -XX:AOTCacheOutput="$lib/sql/server/server.aot" "${child_flags[@]}" -XX:+UseSerialGC -Xmx512m "${own[@]}" \
     -cp "$(class_path "$lib/sql/server")" barnabas.sql.server.TrainingRun "$address" "$scratch/tables" &
   server=$!
   record_cache "$lib/sql/flink/flink.aot" "$1" \

@@ -78,6 +78,17 @@ class Uploads(unittest.TestCase):
             container.await_health()
             self.assert_serves(container)
 
+    def test_each_process_of_the_image_accepts_its_start_up_cache(self):
+        container = Container(run("podman", "run", "--detach", f"{PREFIX}/barnabas:{VERSION}").stdout.strip())
+        container.await_health()
+        container.exec("barnabas", "sql", "-e", "CREATE STREAM a (n INT) WITH (kafka_topic='a', value_format='JSON',"
+                       " partitions=1); CREATE STREAM b AS SELECT * FROM a;")
+
+        def mapped():
+            return set(re.findall(r"\w+\.aot", container.shell("cat /proc/[0-9]*/maps", check=False).stdout))
+        until("Flink's cache", lambda: "flink.aot" in mapped(), 60)
+        self.assertEqual(mapped(), {"broker.aot", "server.aot", "flink.aot"})
+
     def test_the_same_names_have_images_for_arm64_whose_java_runs(self):
         for edition in EDITIONS:
             image = run("podman", "pull", "--quiet", "--arch=arm64", f"{PREFIX}/{edition}:{VERSION}").stdout.strip()
