@@ -2,7 +2,7 @@
 
 import base64
 import contextlib
-import email.parser
+import email
 import functools
 import hashlib
 import http.server
@@ -52,7 +52,7 @@ class Central(http.server.SimpleHTTPRequestHandler):
         if self.headers["Authorization"] != "Bearer " + base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode():
             self.send_error(401)
             return
-        form = email.parser.BytesParser().parsebytes(f"Content-Type: {self.headers['Content-Type']}\n\n".encode() + body)
+        form = email.message_from_bytes(f"Content-Type: {self.headers['Content-Type']}\n\n".encode() + body)
         bundle = next(part for part in form.walk() if part.get_param("name", header="content-disposition") == "bundle")
         content = bundle.get_payload(decode=True)
         assert isinstance(content, bytes)

@@ -29,8 +29,8 @@ final class StandbyTarget implements Target {
 
   @Override
   public boolean run(byte[] input) {
-    // An entry begins with the high byte of its kind.
-    return input.length > 0 && input[0] == 0 ? entry(input) : state(new String(input, UTF_8));
+    // An entry begins with its kind, and a state with a letter.
+    return input.length > 0 && input[0] < 'A' ? entry(input) : state(new String(input, UTF_8));
   }
 
   private static boolean state(String text) {

@@ -68,8 +68,9 @@ final class ValueTarget implements Target {
   @SuppressWarnings("unchecked")
   private boolean conditions(String text, String record) {
     Supplier<ZoneId> zone = () -> ZoneOffset.UTC;
-    return conditions.parse(Set.of(ApiError.class), text, zone) instanceof Predicate<?> test
-        && ((Predicate<String>) test).test(record);
+    var test = (Predicate<String>) conditions.parse(Set.of(ApiError.class), text, zone);
+    var _ = test != null && test.test(record);
+    return test != null;
   }
 
   private static boolean timestamp(String text) {
