@@ -336,7 +336,7 @@ public final class Admin {
         outcome);
   }
 
-  private int timeoutMs() {
+  int timeoutMs() {
     return (int) settings.requestTimeoutMs();
   }
 

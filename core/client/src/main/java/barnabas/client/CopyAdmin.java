@@ -119,6 +119,22 @@ public record CopyAdmin(Admin admin) {
         .ask(epochs.keySet(), outcome);
   }
 
+  /// Creates topics in one request. Those that exist count as created, since a response may have
+  /// been lost.
+  public void createTopics(
+      List<CreateTopicsRequest.CreatableTopic> topics, Reply<CreatableTopicResult> outcome) {
+    var request = CreateTopicsRequest.DEFAULT.withTimeoutMs(admin.timeoutMs()).withTopics(topics);
+    admin.anywhere(
+        admin.call(request, CreateTopicsResponse.class),
+        new Admin.Part<>(
+            CreateTopicsResponse::topics,
+            each ->
+                each.errorCode() == ErrorCode.TOPIC_ALREADY_EXISTS.code() ? 0 : each.errorCode(),
+            each ->
+                each.name() + ": " + Objects.requireNonNullElse(each.errorMessage(), "refused")),
+        outcome);
+  }
+
   /// Fails as the creation of a topic with these configs would, and creates nothing.
   public void validateTopic(
       String name, SortedMap<String, String> configs, Reply<CreatableTopicResult> outcome) {
@@ -218,7 +234,7 @@ public record CopyAdmin(Admin admin) {
               .withCurrentLeaderEpoch(admin.cluster().topology().leaderEpoch(each))
               .withFetchOffset(position.offset())
               .withLastFetchedEpoch(position.lastEpoch())
-              .withPartitionMaxBytes(limits.bytesMax()));
+              .withPartitionMaxBytes(limits.partitionBytesMax()));
     }
     // Mixed, so that it does not keep step with the rotation of the topics.
     Collections.rotate(asked, (limits.turn() * 0x9E3779B9) >>> Byte.SIZE);
@@ -297,7 +313,13 @@ public record CopyAdmin(Admin admin) {
   /// The limits of a read from one leader.
   ///
   /// @param turn counts the caller's reads
-  public record Limits(boolean readCommitted, int waitMs, int bytesMax, int turn) {}
+  public record Limits(
+      boolean readCommitted, int waitMs, int bytesMax, int turn, int partitionBytesMax) {
+    /// One partition may fill the response.
+    public Limits(boolean readCommitted, int waitMs, int bytesMax, int turn) {
+      this(readCommitted, waitMs, bytesMax, turn, bytesMax);
+    }
+  }
 
   /// Batches for one partition, with the fields of ImportRecords.
   public record Batches(Uuid topicId, long offset, long logStartOffset, ByteBuffer records) {

@@ -9,7 +9,8 @@ import java.util.TreeMap;
 /// Collects appends to different partitions, and sends them together. Owned by one thread.
 final class Appends {
 
-  private static final int BYTES_MAX = 16 << 20;
+  /// A broker reuses its buffers for requests up to 4 MiB, and allocates larger ones each time.
+  private static final int BYTES_MAX = 3 << 20;
 
   private final Endpoint cluster;
   private final Map<TopicPartition, CopyAdmin.Batches> waiting = new TreeMap<>();

@@ -9,7 +9,6 @@ import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.DeleteTopicsResponse;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import barnabas.wire.Reader;
 import barnabas.wire.Uuid;
 import java.util.Collection;
@@ -17,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Gatherers;
-import org.jspecify.annotations.Nullable;
 
 /// A command's right to change a cluster, which lasts until another command claims the cluster.
 ///
@@ -60,16 +57,6 @@ record Claim(Site site, StandbyState state, Endpoint endpoint, String principal)
     if (!ids.isEmpty()) {
       endpoint.<DeleteTopicsResponse.DeletableTopicResult>ask(
           (one, reply) -> new StandbyAdmin(one).deleteTopics(ids, reply));
-    }
-  }
-
-  /// Changes the configs of each topic atomically; null deletes a value.
-  void configure(SortedMap<String, SortedMap<String, @Nullable String>> byTopic) {
-    for (var part : byTopic.entrySet().stream().gather(Gatherers.windowFixed(200)).toList()) {
-      Map<String, SortedMap<String, @Nullable String>> changes = new TreeMap<>();
-      part.forEach(each -> changes.put(each.getKey(), each.getValue()));
-      endpoint.<AlterConfigsResourceResponse>ask(
-          (one, reply) -> one.configs().alterTopics(changes, reply));
     }
   }
 

@@ -89,10 +89,15 @@ record Closing(Site site) {
         cluster.ask(
             (one, reply) ->
                 one.transactions().list(List.of(TransactionStates.ONGOING), List.of(), reply));
-    for (var each : ongoing) {
-      site.notes().add("aborting the open transaction of " + each.transactionalId());
-      cluster.<Transactions.Identity>ask(
-          (one, reply) -> one.transactions().fence(each.transactionalId(), reply));
+    List<String> ids = ongoing.stream().map(each -> each.transactionalId()).toList();
+    if (!ids.isEmpty()) {
+      site.notes().add("aborting the open transactions of " + Notes.list(ids));
+    }
+    Map<String, ToolFailure> failures =
+        cluster.<String, Transactions.Identity>askEach(
+            ids, id -> (one, reply) -> one.transactions().fence(id, reply));
+    if (!failures.isEmpty()) {
+      throw failures.values().iterator().next();
     }
   }
 }

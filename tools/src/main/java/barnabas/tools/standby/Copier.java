@@ -90,26 +90,31 @@ final class Copier {
     this.topics = new FollowedTopics(source, claim, options.replicationFactor, this::append);
     this.settings = new FollowedSettings(source, standby, options, claim.principal());
     this.epochs = new EpochEnds(source);
-    if (staging.lastPoint() instanceof Staging.Stored stored) {
-      resume(stored);
+    LastPoint last = LastPoint.of(claim.site(), staging, topics.copies());
+    if (last != null && !last.preview().incomplete().isEmpty()) {
+      // A deposed leader may have answered.
+      claim.fence(topics.copies());
+      last = LastPoint.of(claim.site(), staging, topics.copies());
+    }
+    if (last != null) {
+      resume(last.stored(), last.preview());
+    } else if (staging.nextOffset() > 0) {
+      discardPoints();
     }
     firstOffset = staging.nextOffset();
   }
 
-  private void resume(Staging.Stored stored) {
-    var replay = new PointReplay(staging, stored, List.copyOf(topics.copies()));
-    PointReplay.Preview preview = replay.preview(standby);
-    if (!preview.incomplete().isEmpty()) {
-      // A deposed leader may have answered.
-      claim.fence(topics.copies());
-      preview = replay.preview(standby);
-    }
+  private void discardPoints() {
+    Staging.delete(claim);
+    staging = Staging.open(claim);
+  }
+
+  private void resume(Staging.Stored stored, PointReplay.Preview preview) {
     if (preview.missingTopics() > 0) {
       throw new ToolFailure(ErrorCode.UNKNOWN_TOPIC_ID, preview.fault());
     } else if (!preview.incomplete().isEmpty()) {
       claim.site().notes().add(preview.fault() + ", so it needs a new first point");
-      Staging.delete(claim);
-      staging = Staging.open(claim);
+      discardPoints();
       return;
     }
     apply(stored);

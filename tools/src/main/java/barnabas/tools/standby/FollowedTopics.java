@@ -254,7 +254,7 @@ final class FollowedTopics {
   private void mark(TopicDefinition copy, String reason) {
     if (!isMarked(copy)) {
       Map<String, String> mark = Map.of(StandbyState.DIVERGENCE, reason);
-      claim.configure(new TreeMap<>(Map.of(copy.name(), new TreeMap<>(mark))));
+      claim.endpoint().configure(new TreeMap<>(Map.of(copy.name(), new TreeMap<>(mark))));
       copies.put(copy.name(), copy.changed(copy.name(), mark));
     }
   }

@@ -1,7 +1,6 @@
 package barnabas.tools.standby;
 
 import barnabas.admin.connection.BlockingAdmin;
-import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.CommittedOffset;
 import barnabas.client.Reply;
@@ -15,7 +14,6 @@ import barnabas.wire.AlterShareGroupOffsetsRequest.BackedUpState;
 import barnabas.wire.AlterShareGroupOffsetsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
-import barnabas.world.Countdown;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +22,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Sets the offsets of groups and the state of queues on the standby, many groups at a time.
@@ -35,8 +32,6 @@ import java.util.stream.Stream;
 /// @param topics as [PointReplay#byId] gives them
 /// @param uncovered the names of the standby's topics that the point does not cover
 record GroupUpdates(Endpoint standby, Map<Uuid, TopicDefinition> topics, Set<String> uncovered) {
-
-  private static final int GROUPS_AT_ONCE = 50;
 
   private record Request(String group, BiConsumer<Admin, Reply<Boolean>> send) {}
 
@@ -143,27 +138,8 @@ record GroupUpdates(Endpoint standby, Map<Uuid, TopicDefinition> topics, Set<Str
   }
 
   private void send(Stream<Request> requests, SortedMap<String, String> refused) {
-    for (List<Request> part : requests.gather(Gatherers.windowFixed(GROUPS_AT_ONCE)).toList()) {
-      List<Map.Entry<String, ToolFailure>> failures =
-          standby.ask((one, reply) -> sendAll(one, part, reply));
-      failures.forEach(each -> refused.put(each.getKey(), Claim.lastingRefusal(each.getValue())));
-    }
-  }
-
-  private static void sendAll(
-      Admin admin, List<Request> requests, Reply<List<Map.Entry<String, ToolFailure>>> outcome) {
-    List<Map.Entry<String, ToolFailure>> failures = new ArrayList<>();
-    var all = new Countdown(requests.size(), () -> outcome.answered(failures));
-    for (Request request : requests) {
-      request.send.accept(
-          admin,
-          Reply.of(
-              _ -> all.arrived(),
-              (code, text) -> {
-                var failure = new ToolFailure(code, BlockingAdmin.errorMessage(code, text));
-                failures.add(Map.entry(request.group, failure));
-                all.arrived();
-              }));
-    }
+    standby
+        .askEach(requests.toList(), Request::send)
+        .forEach((request, failure) -> refused.put(request.group, Claim.lastingRefusal(failure)));
   }
 }

@@ -66,14 +66,14 @@ record Promotion(Site site, KeptGroups kept, boolean isForced) {
     Staging staging = Staging.open(claim);
     Collection<TopicDefinition> topics = site.topics().values();
     claim.fence(topics);
-    Staging.Stored stored = staging.lastPoint();
-    if (stored != null) {
-      topics = applyPoint(topics, claim, staging, stored);
+    LastPoint last = LastPoint.of(site, staging, topics);
+    if (last != null) {
+      topics = applyPoint(topics, claim, last);
     } else if (!isForced) {
       throw new ToolFailure(PromotionPlan.whyTorn(PromotionPlan.NO_POINT));
     }
     SortedMap<TopicPartition, Long> ends = claim.fence(topics);
-    StagedPoint point = stored == null ? StagedPoint.DEFAULT : stored.point();
+    StagedPoint point = last == null ? StagedPoint.DEFAULT : last.stored().point();
     var open = OpenTransactions.of(standby, topics, point);
     rememberEnds(claim, topics, ends, open);
     open.end(standby, ends);
@@ -88,9 +88,9 @@ record Promotion(Site site, KeptGroups kept, boolean isForced) {
 
   /// @return the topics that the standby has afterwards
   private Collection<TopicDefinition> applyPoint(
-      Collection<TopicDefinition> topics, Claim claim, Staging staging, Staging.Stored stored) {
-    var replay = new PointReplay(staging, stored, topics);
-    PointReplay.Preview preview = replay.preview(claim.endpoint());
+      Collection<TopicDefinition> topics, Claim claim, LastPoint last) {
+    var replay = new PointReplay(last.replay().staging(), last.stored(), topics);
+    PointReplay.Preview preview = last.preview();
     if (!preview.fault().isEmpty() && !isForced) {
       throw new ToolFailure(PromotionPlan.whyTorn(preview.fault()));
     }
@@ -131,6 +131,6 @@ record Promotion(Site site, KeptGroups kept, boolean isForced) {
           TopicSettings.FORMER_IDS, topic.formerIds().configOfCopy(sourceId, copied, stable));
       changes.put(topic.name(), change);
     }
-    claim.configure(changes);
+    claim.endpoint().configure(changes);
   }
 }

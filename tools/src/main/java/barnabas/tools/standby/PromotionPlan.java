@@ -55,17 +55,19 @@ record PromotionPlan(
     StandbyState state = site.state();
     Endpoint standby = site.endpoint();
     Staging staging = Staging.toRead(standby);
-    Staging.Stored stored = staging == null ? null : staging.lastPoint();
-    if (staging == null || stored == null) {
+    Collection<TopicDefinition> topics = site.topics().values();
+    if (staging == null || !(LastPoint.of(site, staging, topics) instanceof LastPoint last)) {
       return new PromotionPlan(state, null, NO_POINT, List.of(), new TreeSet<>());
     }
-    Collection<TopicDefinition> topics = site.topics().values();
-    var replay = new PointReplay(staging, stored, topics);
-    PointReplay.Preview preview = replay.preview(standby);
+    PointReplay.Preview preview = last.preview();
     SortedSet<String> busy = GroupOffsets.runningIn(standby);
     busy.retainAll(preview.groups().stream().map(StagedGroup::groupId).collect(Collectors.toSet()));
     return new PromotionPlan(
-        state, stored.point(), preview.fault(), List.copyOf(replay.uncovered(topics)), busy);
+        state,
+        last.stored().point(),
+        preview.fault(),
+        List.copyOf(last.replay().uncovered(topics)),
+        busy);
   }
 
   static boolean isStandby(StandbyState state) {

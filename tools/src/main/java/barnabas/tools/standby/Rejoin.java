@@ -69,7 +69,7 @@ record Rejoin(Site site, Site source, String sourceAddress) {
         storeFirstPoint(claim, topics);
       }
       claim.delete(diverged.stream().map(TopicDivergence::topic).toList());
-      claim.configure(links);
+      claim.endpoint().configure(links);
       var next =
           new StandbyState.Source(
               source.state().id(), sourceAddress, followed.selection(), followed.options());
@@ -120,12 +120,12 @@ record Rejoin(Site site, Site source, String sourceAddress) {
   /// A standby's staged records are committed, and may be the only copy.
   private StagedPoint applyLastPoint(Claim claim) {
     Staging staging = Staging.toRead(claim.endpoint()) == null ? null : Staging.open(claim);
-    if (staging == null || !(staging.lastPoint() instanceof Staging.Stored stored)) {
+    if (staging == null
+        || !(LastPoint.of(site, staging, site.topics().values()) instanceof LastPoint last)) {
       return StagedPoint.DEFAULT;
     }
-    var replay = new PointReplay(staging, stored, site.topics().values());
-    replay.apply(claim, replay.preview(claim.endpoint()).incomplete());
-    return stored.point();
+    last.replay().apply(claim, last.preview().incomplete());
+    return last.stored().point();
   }
 
   private Map<TopicDivergence, Long> save(
@@ -139,7 +139,8 @@ record Rejoin(Site site, Site source, String sourceAddress) {
     OpenTransactions.of(claim.endpoint(), definitions, point)
         .end(claim.endpoint(), claim.fence(definitions));
     Map<TopicDivergence, Long> saved = new LinkedHashMap<>();
-    diverged.forEach(each -> saved.put(each, new UnsentRecords(site, source, each).save(folder)));
+    var markers = new SourceMarkers(source.endpoint(), site.notes(), diverged);
+    diverged.forEach(each -> saved.put(each, new UnsentRecords(site, markers, each).save(folder)));
     return saved;
   }
 

@@ -6,6 +6,7 @@ import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.transfer.Notes;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -61,11 +62,10 @@ final class RejoinStandbyCommand implements Callable<Integer> {
             "this cluster was promoted from %s, and so is the newer primary; swap -b and --from, or give --undo-promotion"
                 .formatted(from.address));
       } else if (!execute) {
-        for (TopicDivergence each : rejoin.plan()) {
-          if (each.hasDiverged()) {
-            print(each, new UnsentRecords(site, source, each).count());
-          }
-        }
+        List<TopicDivergence> diverged =
+            rejoin.plan().stream().filter(TopicDivergence::hasDiverged).toList();
+        var markers = new SourceMarkers(source.endpoint(), notes, diverged);
+        diverged.forEach(each -> print(each, new UnsentRecords(site, markers, each).count()));
         terminal.println("nothing was changed; add --execute to make this cluster a standby");
         return 0;
       }

@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -37,6 +38,10 @@ final class Staging {
   static final TopicPartition PARTITION = new TopicPartition(StandbyState.STAGING_TOPIC, 0);
 
   private static final int REPLICAS = 3;
+
+  /// For ListOffsets: the record with the largest timestamp.
+  private static final long MAX_TIMESTAMP = -3;
+
   private static final int BATCH_BYTES = 1 << 20;
   private static final int RECENT_BYTES_MAX = 24 << 20;
 
@@ -169,10 +174,14 @@ final class Staging {
 
   /// Null if there is none.
   @Nullable Stored lastPoint() {
+    // A later point may have the same time, or an earlier one if the copier's clock was set back.
+    SortedMap<TopicPartition, Long> newest =
+        cluster.ask((one, reply) -> one.listOffsets(Map.of(PARTITION, MAX_TIMESTAMP), reply));
     long start = requireNonNull(cluster.startOffsets(List.of(PARTITION)).get(PARTITION));
+    long found = requireNonNull(newest.get(PARTITION));
     List<Stored> last = new ArrayList<>();
     read(
-        start,
+        found < endOffset ? Math.max(start, found) : start,
         endOffset,
         (offset, entry) -> {
           if (entry instanceof StagedPoint point) {

@@ -12,7 +12,6 @@ import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.tools.output.Json;
 import barnabas.tools.transfer.BatchStream;
-import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.TopicDefinition;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -22,11 +21,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -37,12 +33,9 @@ import java.util.function.Predicate;
 ///
 /// Those are the records after the common end, and the earlier records of transactions that were
 /// committed here after that end and aborted by the promotion.
-record UnsentRecords(Site site, Site source, TopicDivergence divergence) {
+record UnsentRecords(Site site, SourceMarkers atSource, TopicDivergence divergence) {
 
   private static final int DECOMPRESSED_BYTES_MAX = 1 << 30;
-
-  /// A promotion writes one marker for each open transaction, directly at the common end.
-  private static final int PROMOTION_MARKERS_MAX = 100_000;
 
   /// Checks a folder before the cluster is closed, and does not create it.
   static void requireWritable(Path folder) {
@@ -140,10 +133,7 @@ record UnsentRecords(Site site, Site source, TopicDivergence divergence) {
 
   private Predicate<RecordBatch> unsent(TopicPartition partition, BatchStream.Range range) {
     long commonEnd = divergence.commonEnds().get(partition.partition());
-    Map<Long, NavigableMap<Long, ControlMarker>> markers =
-        markers(site.endpoint(), divergence.topic(), partition, range);
-    Set<Long> committedThere =
-        range.from() < commonEnd ? committedAtSource(partition, commonEnd) : Set.of();
+    Map<Long, NavigableMap<Long, ControlMarker>> markers = markers(partition, range);
     return batch -> {
       if (!batch.isTransactional()) {
         return batch.baseOffset() >= commonEnd;
@@ -153,42 +143,18 @@ record UnsentRecords(Site site, Site source, TopicDivergence divergence) {
       return end != null
           && end.getValue().committed()
           && end.getKey() >= commonEnd
-          && !(batch.baseOffset() < commonEnd && committedThere.contains(batch.producerId()));
+          && !(batch.baseOffset() < commonEnd
+              && atSource.hasCommitted(divergence, partition, batch.producerId()));
     };
   }
 
-  /// The producers whose open transactions the source has committed after the common end.
-  private Set<Long> committedAtSource(TopicPartition partition, long commonEnd) {
-    Endpoint cluster = source.endpoint();
-    long start = requireNonNull(cluster.startOffsets(List.of(partition)).get(partition));
-    long end = requireNonNull(cluster.endOffsets(List.of(partition)).get(partition));
-    if (start > commonEnd) {
-      site.notes()
-          .add(
-              "the source has deleted its records of %s since the promotion, so the saved records may repeat a transaction that it had committed"
-                  .formatted(partition));
-      return Set.of();
-    }
-    var range =
-        new BatchStream.Range(commonEnd, Math.min(end, commonEnd + PROMOTION_MARKERS_MAX), false);
-    Set<Long> committed = new HashSet<>();
-    markers(cluster, requireNonNull(divergence.atSource()), partition, range)
-        .forEach(
-            (producerId, own) -> {
-              if (own.firstEntry().getValue().committed()) {
-                committed.add(producerId);
-              }
-            });
-    return committed;
-  }
-
   /// By producer and offset.
-  private static Map<Long, NavigableMap<Long, ControlMarker>> markers(
-      Endpoint cluster, TopicDefinition topic, TopicPartition partition, BatchStream.Range range) {
+  private Map<Long, NavigableMap<Long, ControlMarker>> markers(
+      TopicPartition partition, BatchStream.Range range) {
     Map<Long, NavigableMap<Long, ControlMarker>> all = new HashMap<>();
     BatchStream.scan(
-        cluster,
-        topic,
+        site.endpoint(),
+        divergence.topic(),
         partition,
         range,
         batch -> {

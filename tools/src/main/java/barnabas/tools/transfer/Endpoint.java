@@ -21,8 +21,11 @@ import barnabas.wire.ImportCredentialsRequest;
 import barnabas.wire.ImportCredentialsRequest.ImportedCredential;
 import barnabas.wire.ImportCredentialsResponse;
 import barnabas.wire.ImportRecordsResponse;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import barnabas.wire.OwnTimestamps;
+import barnabas.world.Countdown;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -50,6 +54,8 @@ public final class Endpoint implements AutoCloseable {
   private static final int LOG_DIRS_WAIT_MS = 5_000;
   private static final int FETCH_WAIT_MS = 200;
   private static final int DELAYS_PER_CHECK = 10;
+  private static final int REQUESTS_AT_ONCE = 50;
+  private static final int TOPICS_PER_REQUEST = 200;
   private static final int CREDENTIALS_PER_REQUEST = 1_000;
 
   /// Opens further connections.
@@ -154,6 +160,41 @@ public final class Endpoint implements AutoCloseable {
                           trouble, "a disk may be full, or a partition without a leader")));
     } catch (ToolFailure failure) {
       throw new ToolFailure(failure.code(), label + failure.getMessage());
+    }
+  }
+
+  /// Sends requests without waiting for each response, so that many share a round trip.
+  ///
+  /// @return the failures
+  public <K, R> Map<K, ToolFailure> askEach(
+      Collection<K> keys, Function<K, BiConsumer<Admin, Reply<R>>> request) {
+    Map<K, ToolFailure> failures = new LinkedHashMap<>();
+    for (List<K> part : keys.stream().gather(Gatherers.windowFixed(REQUESTS_AT_ONCE)).toList()) {
+      this.<Boolean>ask(
+          (one, outcome) -> {
+            var all = new Countdown(part.size(), () -> outcome.answered(true));
+            for (K key : part) {
+              BiConsumer<ErrorCode, String> failed =
+                  (code, text) -> {
+                    failures.put(
+                        key, new ToolFailure(code, BlockingAdmin.errorMessage(code, text)));
+                    all.arrived();
+                  };
+              request.apply(key).accept(one, Reply.of(_ -> all.arrived(), failed));
+            }
+          });
+    }
+    return failures;
+  }
+
+  /// Changes the configs of each topic atomically; null deletes a value.
+  public void configure(SortedMap<String, SortedMap<String, @Nullable String>> byTopic) {
+    for (var part :
+        byTopic.entrySet().stream().gather(Gatherers.windowFixed(TOPICS_PER_REQUEST)).toList()) {
+      Map<String, SortedMap<String, @Nullable String>> changes = new TreeMap<>();
+      part.forEach(each -> changes.put(each.getKey(), each.getValue()));
+      this.<AlterConfigsResourceResponse>ask(
+          (one, reply) -> one.configs().alterTopics(changes, reply));
     }
   }
 

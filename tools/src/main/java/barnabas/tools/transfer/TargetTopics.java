@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.Admin;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
@@ -16,10 +15,13 @@ import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.wire.CreatePartitionsResponse;
+import barnabas.wire.CreateTopicsRequest.CreatableTopic;
+import barnabas.wire.CreateTopicsRequest.CreatableTopicConfig;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import barnabas.wire.Uuid;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +30,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,10 @@ public final class TargetTopics {
           TopicSettings.FORMER_IDS,
           StandbyState.SOURCE_TOPIC_ID,
           StandbyState.DIVERGENCE);
+
+  /// With all their configs, that many topics still fit into one entry of the metadata log.
+  private static final int PARTITIONS_PER_REQUEST = 200;
+
   private static final long POLL_MS = 50;
   private static final int POLLS_MAX = 600;
 
@@ -105,21 +110,23 @@ public final class TargetTopics {
       Map<String, TopicDefinition> existing,
       Function<TopicDefinition, String> origin) {
     int brokers = target.describe().brokers().size();
-    boolean created = false;
+    List<CreatableTopic> missing = new ArrayList<>();
+    boolean hasGrown = false;
     for (TopicDefinition source : sources.values()) {
       TopicDefinition found = existing.get(source.name());
       if (found == null) {
-        create(source, origin.apply(source), brokers, UnaryOperator.identity());
-        created = true;
+        missing.add(creatable(source, origin.apply(source), brokers));
       } else if (found.partitionCount() < source.partitionCount()) {
         target.<CreatePartitionsResponse.CreatePartitionsTopicResult>ask(
             (one, reply) -> one.createPartitions(source.name(), source.partitionCount(), reply));
-        created = true;
+        hasGrown = true;
       }
     }
+    create(missing);
     SortedMap<String, TopicDefinition> topics =
-        created ? awaitCreated(sources) : new TreeMap<>(existing);
+        hasGrown || !missing.isEmpty() ? awaitCreated(sources) : new TreeMap<>(existing);
     topics.keySet().retainAll(sources.keySet());
+    SortedMap<String, SortedMap<String, @Nullable String>> byTopic = new TreeMap<>();
     sources.forEach(
         (name, source) -> {
           TopicDefinition copy = requireNonNull(topics.get(name));
@@ -136,9 +143,10 @@ public final class TargetTopics {
             addChangesOfStandby(source, copy, changes);
           }
           if (!changes.isEmpty()) {
-            alter(name, changes);
+            byTopic.put(name, changes);
           }
         });
+    target.configure(byTopic);
     return topics;
   }
 
@@ -348,24 +356,34 @@ public final class TargetTopics {
 
   /// Fails as the creation of a copy would, and creates nothing.
   public void validate(TopicDefinition source) {
-    create(source, source.id(), target.describe().brokers().size(), Admin::validating);
+    var topics = List.of(creatable(source, source.id(), target.describe().brokers().size()));
+    target.<CreateTopicsResponse.CreatableTopicResult>ask(
+        (one, reply) -> new CopyAdmin(one.validating()).createTopics(topics, reply));
   }
 
-  private void create(
-      TopicDefinition source, String origin, int brokers, UnaryOperator<Admin> view) {
+  private CreatableTopic creatable(TopicDefinition source, String origin, int brokers) {
     SortedMap<String, String> configs = initialConfigs(source);
     configs.put(originKey, origin);
-    short replicas = (short) replicationFactorOf(source, brokers);
-    try {
+    return CreatableTopic.DEFAULT
+        .withName(source.name())
+        .withNumPartitions(source.partitionCount())
+        .withReplicationFactor((short) replicationFactorOf(source, brokers))
+        .withConfigs(
+            configs.entrySet().stream()
+                .map(each -> new CreatableTopicConfig(each.getKey(), each.getValue()))
+                .toList());
+  }
+
+  private void create(List<CreatableTopic> topics) {
+    for (int from = 0, until = 0; from < topics.size(); from = until) {
+      int partitions = 0;
+      do {
+        partitions += topics.get(until++).numPartitions();
+      } while (until < topics.size()
+          && partitions + topics.get(until).numPartitions() <= PARTITIONS_PER_REQUEST);
+      List<CreatableTopic> part = topics.subList(from, until);
       target.<CreateTopicsResponse.CreatableTopicResult>ask(
-          (one, reply) ->
-              view.apply(one)
-                  .createTopic(source.name(), source.partitionCount(), replicas, configs, reply));
-    } catch (ToolFailure refused) {
-      // A response may have been lost.
-      if (refused.code() != ErrorCode.TOPIC_ALREADY_EXISTS) {
-        throw new ToolFailure(refused.code(), source.name() + ": " + refused.getMessage());
-      }
+          (one, reply) -> new CopyAdmin(one).createTopics(part, reply));
     }
   }
 

@@ -1,21 +1,28 @@
 package barnabas.tools.standby;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.client.TopicPartition;
 import barnabas.client.UserAdmin;
 import barnabas.metadata.image.RecoveredImage;
+import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.tools.backup.TestCluster;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.ExportCredentialsResponse;
+import barnabas.wire.Uuid;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -262,6 +269,34 @@ class FollowCommandTest extends StandbyFixture {
     assertThat(folder.resolve("orders.jsonl")).content().contains("only here");
     copyTo(west);
     assertThat(copier.join().code()).isEqualTo(FollowCommand.SUPERSEDED);
+  }
+
+  @Test
+  void aDamagedPointCountsAsNoneAndACopierReplacesIt() throws Exception {
+    east.produce("orders", "a:1");
+    east.run("consume orders --group the-staged-group").done();
+    copyTo(west);
+    Uuid id = west.endpoint().describe().topic(StandbyState.STAGING_TOPIC).id();
+    west.restart(() -> damage(folder.resolve("west"), id, "the-staged-group"));
+    String quickly = " -X default.api.timeout.ms=1500 -X request.timeout.ms=1000";
+
+    assertThat(west.run("standby promote --execute" + quickly).err())
+        .contains("the last point is damaged", "--force promotes what there is");
+    east.produce("orders", "b:2");
+    standby(west, "follow --once" + quickly).done();
+
+    promote(west);
+    assertThat(west.records("orders")).containsExactly("a:1", "b:2");
+    assertThat(offsets(west, "the-staged-group")).isEqualTo(Map.of("orders-0", 1L));
+  }
+
+  private static void damage(Path data, Uuid topicId, String text) throws IOException {
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.filter(each -> each.toString().contains(topicId + ".0/")).toList()) {
+        String bytes = Files.readString(file, ISO_8859_1);
+        Files.writeString(file, bytes.replace(text, "x".repeat(text.length())), ISO_8859_1);
+      }
+    }
   }
 
   @Test
