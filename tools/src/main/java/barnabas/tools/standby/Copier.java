@@ -90,21 +90,31 @@ final class Copier {
     this.topics = new FollowedTopics(source, claim, options.replicationFactor, this::append);
     this.settings = new FollowedSettings(source, standby, options, claim.principal());
     this.epochs = new EpochEnds(source);
-    LastPoint last = LastPoint.of(claim.site(), staging, topics.copies());
-    if (last != null && !last.preview().incomplete().isEmpty()) {
+    LastPoint last = LastPoint.of(standby, staging, topics::copies);
+    if (last instanceof LastPoint.Readable read && !read.preview().incomplete().isEmpty()) {
       // A deposed leader may have answered.
       claim.fence(topics.copies());
-      last = LastPoint.of(claim.site(), staging, topics.copies());
+      last = LastPoint.of(standby, staging, topics::copies);
     }
-    if (last != null) {
-      resume(last.stored(), last.preview());
-    } else if (staging.nextOffset() > 0) {
-      discardPoints();
+    if (last instanceof LastPoint.Readable read) {
+      resume(read.replay().stored(), read.preview());
+    } else if (last != null) {
+      replaceDamaged(last.fault());
     }
     firstOffset = staging.nextOffset();
   }
 
-  private void discardPoints() {
+  /// A damaged point is given up only if no replica can repair it, and the source can replace it.
+  private void replaceDamaged(String fault) {
+    if (!staging.hasAllReplicas() || !takePoint(source).obstacle().isEmpty()) {
+      throw new ToolFailure(
+          ErrorCode.CORRUPT_MESSAGE, fault + "; waiting for all brokers of both clusters");
+    }
+    discardPoints(fault);
+  }
+
+  private void discardPoints(String fault) {
+    claim.site().notes().add(fault + ", so it needs a new first point");
     Staging.delete(claim);
     staging = Staging.open(claim);
   }
@@ -113,8 +123,7 @@ final class Copier {
     if (preview.missingTopics() > 0) {
       throw new ToolFailure(ErrorCode.UNKNOWN_TOPIC_ID, preview.fault());
     } else if (!preview.incomplete().isEmpty()) {
-      claim.site().notes().add(preview.fault() + ", so it needs a new first point");
-      discardPoints();
+      discardPoints(preview.fault());
       return;
     }
     apply(stored);

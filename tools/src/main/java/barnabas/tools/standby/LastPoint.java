@@ -1,35 +1,61 @@
 package barnabas.tools.standby;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.metadata.schema.StagedPoint;
+import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.ErrorCode;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The standby's last point, all of whose entries have been read. Every command finds it here, so
-/// for all of them a damaged point is no point.
-record LastPoint(Staging.Stored stored, PointReplay replay, PointReplay.Preview preview) {
+/// The standby's last point. Every command finds it here, and so has read all its entries before it
+/// changes anything.
+sealed interface LastPoint {
+  /// Without topics if even its own record is damaged.
+  StagedPoint point();
 
-  /// @param topics all of the standby
-  /// @return null if there is none, or it is damaged
-  static @Nullable LastPoint of(Site site, Staging staging, Collection<TopicDefinition> topics) {
+  /// Why transactions would be torn; empty if none would be.
+  String fault();
+
+  record Readable(PointReplay replay, PointReplay.Preview preview) implements LastPoint {
+    @Override
+    public StagedPoint point() {
+      return replay.stored().point();
+    }
+
+    @Override
+    public String fault() {
+      return preview.fault();
+    }
+  }
+
+  /// The leader of the staging topic can't read the point or one of its entries.
+  record Damaged(StagedPoint point) implements LastPoint {
+    @Override
+    public String fault() {
+      return "the last point is damaged on the standby's disk";
+    }
+  }
+
+  /// @param topics all of the standby. They are read after the point, which may cover new ones
+  /// @return null if there is none
+  static @Nullable LastPoint of(
+      Endpoint standby, Staging staging, Supplier<Collection<TopicDefinition>> topics) {
+    Staging.Stored stored = null;
     try {
-      if (!(staging.lastPoint() instanceof Staging.Stored stored)) {
+      stored = staging.lastPoint();
+      if (stored == null) {
         return null;
       }
-      var replay = new PointReplay(staging, stored, List.copyOf(topics));
-      return new LastPoint(stored, replay, replay.preview(site.endpoint()));
+      var replay = new PointReplay(staging, stored, List.copyOf(topics.get()));
+      return new Readable(replay, replay.preview(standby));
     } catch (ToolFailure failure) {
       if (failure.code() != ErrorCode.CORRUPT_MESSAGE) {
         throw failure;
       }
-      site.notes()
-          .add(
-              "the last point is damaged on the standby's disk, and does not count; a running copier stores a new one ("
-                  + failure.getMessage()
-                  + ")");
-      return null;
+      return new Damaged(stored == null ? StagedPoint.DEFAULT : stored.point());
     }
   }
 }

@@ -64,16 +64,17 @@ record Promotion(Site site, KeptGroups kept, boolean isForced) {
   private Promoted promote(Claim claim) {
     Endpoint standby = claim.endpoint();
     Staging staging = Staging.open(claim);
-    Collection<TopicDefinition> topics = site.topics().values();
-    claim.fence(topics);
-    LastPoint last = LastPoint.of(site, staging, topics);
-    if (last != null) {
-      topics = applyPoint(topics, claim, last);
-    } else if (!isForced) {
-      throw new ToolFailure(PromotionPlan.whyTorn(PromotionPlan.NO_POINT));
+    Collection<TopicDefinition> before = site.topics().values();
+    claim.fence(before);
+    LastPoint last = LastPoint.of(standby, staging, () -> before);
+    String fault = last == null ? PromotionPlan.NO_POINT : last.fault();
+    if (!fault.isEmpty() && !isForced) {
+      throw new ToolFailure(PromotionPlan.whyTorn(fault));
     }
+    Collection<TopicDefinition> topics =
+        last instanceof LastPoint.Readable readable ? applyPoint(before, claim, readable) : before;
     SortedMap<TopicPartition, Long> ends = claim.fence(topics);
-    StagedPoint point = last == null ? StagedPoint.DEFAULT : last.stored().point();
+    StagedPoint point = last == null ? StagedPoint.DEFAULT : last.point();
     var open = OpenTransactions.of(standby, topics, point);
     rememberEnds(claim, topics, ends, open);
     open.end(standby, ends);
@@ -88,13 +89,9 @@ record Promotion(Site site, KeptGroups kept, boolean isForced) {
 
   /// @return the topics that the standby has afterwards
   private Collection<TopicDefinition> applyPoint(
-      Collection<TopicDefinition> topics, Claim claim, LastPoint last) {
-    var replay = new PointReplay(last.replay().staging(), last.stored(), topics);
-    PointReplay.Preview preview = last.preview();
-    if (!preview.fault().isEmpty() && !isForced) {
-      throw new ToolFailure(PromotionPlan.whyTorn(preview.fault()));
-    }
-    PointReplay.Result result = replay.apply(claim, preview.incomplete());
+      Collection<TopicDefinition> topics, Claim claim, LastPoint.Readable last) {
+    var replay = new PointReplay(last.replay().staging(), last.replay().stored(), topics);
+    PointReplay.Result result = replay.apply(claim, last.preview().incomplete());
     SortedMap<String, String> refused = result.refusedGroups();
     refused.keySet().removeIf(kept::has);
     if (!refused.isEmpty()) {

@@ -9,7 +9,6 @@ import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.GroupOffsets;
 import barnabas.tools.transfer.KeptGroups;
 import barnabas.tools.transfer.Notes;
-import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// The state that a promotion would find on the standby. Reading it changes nothing, and needs no
 /// source.
 ///
-/// @param point the last one; null until the first copy is complete
+/// @param point the last one; null until the first copy is complete, and if it is damaged
 /// @param fault why transactions would be torn; empty if none would be
 /// @param uncovered the topics that the point does not cover: newer ones, or ones no longer
 ///   selected
@@ -55,18 +54,20 @@ record PromotionPlan(
     StandbyState state = site.state();
     Endpoint standby = site.endpoint();
     Staging staging = Staging.toRead(standby);
-    Collection<TopicDefinition> topics = site.topics().values();
-    if (staging == null || !(LastPoint.of(site, staging, topics) instanceof LastPoint last)) {
-      return new PromotionPlan(state, null, NO_POINT, List.of(), new TreeSet<>());
+    LastPoint found =
+        staging == null ? null : LastPoint.of(standby, staging, () -> site.topics().values());
+    if (!(found instanceof LastPoint.Readable last)) {
+      String fault = found == null ? NO_POINT : found.fault();
+      return new PromotionPlan(state, null, fault, List.of(), new TreeSet<>());
     }
     PointReplay.Preview preview = last.preview();
     SortedSet<String> busy = GroupOffsets.runningIn(standby);
     busy.retainAll(preview.groups().stream().map(StagedGroup::groupId).collect(Collectors.toSet()));
     return new PromotionPlan(
         state,
-        last.stored().point(),
+        last.point(),
         preview.fault(),
-        List.copyOf(last.replay().uncovered(topics)),
+        List.copyOf(last.replay().uncovered(last.replay().topics())),
         busy);
   }
 

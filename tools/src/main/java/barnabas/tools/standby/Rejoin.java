@@ -45,6 +45,10 @@ record Rejoin(Site site, Site source, String sourceAddress) {
   /// @return the topics that are copied again, with the numbers of their saved records
   Map<TopicDivergence, Long> run(@Nullable Path folder) {
     StandbyState state = check();
+    if (state.role() == Role.STANDBY) {
+      // A closed cluster could not get a new point.
+      var _ = lastPoint(Staging.toRead(site.endpoint()));
+    }
     StandbyState.Source followed = followed(state);
     try (Claim claim = new Closing(site).close(state, followed)) {
       StagedPoint point = applyLastPoint(claim);
@@ -120,12 +124,25 @@ record Rejoin(Site site, Site source, String sourceAddress) {
   /// A standby's staged records are committed, and may be the only copy.
   private StagedPoint applyLastPoint(Claim claim) {
     Staging staging = Staging.toRead(claim.endpoint()) == null ? null : Staging.open(claim);
-    if (staging == null
-        || !(LastPoint.of(site, staging, site.topics().values()) instanceof LastPoint last)) {
+    if (!(lastPoint(staging) instanceof LastPoint.Readable last)) {
       return StagedPoint.DEFAULT;
     }
     last.replay().apply(claim, last.preview().incomplete());
-    return last.stored().point();
+    return last.point();
+  }
+
+  /// @throws ToolFailure if it is damaged, since its records would not be saved
+  private @Nullable LastPoint lastPoint(@Nullable Staging staging) {
+    LastPoint last =
+        staging == null
+            ? null
+            : LastPoint.of(site.endpoint(), staging, () -> site.topics().values());
+    if (last instanceof LastPoint.Damaged) {
+      throw new ToolFailure(
+          last.fault()
+              + ", and may have the only copy of some records; to give those up, run './barnabas standby promote --force' here, and rejoin with --undo-promotion");
+    }
+    return last;
   }
 
   private Map<TopicDivergence, Long> save(

@@ -76,10 +76,12 @@ final class SourceMarkers {
     SortedMap<TopicPartition, CopyAdmin.Fetched> all =
         source.ask((one, reply) -> new CopyAdmin(one).fetch(positions, limits, reply));
     all.forEach(
-        (partition, fetched) ->
-            CheckedBatches.of(partition, requireNonNull(positions.get(partition)).offset(), fetched)
-                .all()
-                .forEach(batch -> note(partition, batch)));
+        (partition, fetched) -> {
+          long from = requireNonNull(positions.get(partition)).offset();
+          CheckedBatches.of(partition, from, fetched).all().stream()
+              .filter(batch -> batch.baseOffset() < from + SCANNED_OFFSETS_MAX)
+              .forEach(batch -> note(partition, batch));
+        });
   }
 
   private void scan(TopicDivergence topic, TopicPartition partition) {

@@ -6,6 +6,7 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.schema.StagedBatches;
 import barnabas.metadata.schema.StagedEntry;
@@ -123,6 +124,13 @@ final class Staging {
         .get(PARTITION.topic());
   }
 
+  /// While a replica is missing, it may have a sound copy of what the leader can't read.
+  boolean hasAllReplicas() {
+    return cluster.describe().topic(PARTITION.topic()) instanceof Topology.Topic described
+        && described.partitions().stream()
+            .allMatch(each -> each.inSyncReplicas().containsAll(each.replicas()));
+  }
+
   /// The offset of the next entry.
   long nextOffset() {
     return endOffset + waiting.size();
@@ -177,12 +185,14 @@ final class Staging {
     // A later point may have the same time, or an earlier one if the copier's clock was set back.
     SortedMap<TopicPartition, Long> newest =
         cluster.ask((one, reply) -> one.listOffsets(Map.of(PARTITION, MAX_TIMESTAMP), reply));
-    long start = requireNonNull(cluster.startOffsets(List.of(PARTITION)).get(PARTITION));
     long found = requireNonNull(newest.get(PARTITION));
     List<Stored> last = new ArrayList<>();
+    // A running copier may have stored that point since the end was read.
     read(
-        found < endOffset ? Math.max(start, found) : start,
-        endOffset,
+        found >= 0
+            ? found
+            : requireNonNull(cluster.startOffsets(List.of(PARTITION)).get(PARTITION)),
+        Math.max(endOffset, found + 1),
         (offset, entry) -> {
           if (entry instanceof StagedPoint point) {
             last.clear();

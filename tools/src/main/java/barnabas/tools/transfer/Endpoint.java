@@ -354,17 +354,13 @@ public final class Endpoint implements AutoCloseable {
     }
   }
 
-  /// Removes the members of all groups, and notes the groups for which that fails.
+  /// Removes the members of all groups, or notes why it can't.
   public void evictAll(String reason, Notes notes) {
     var eviction = new Eviction(admin, reason);
-    for (var group : GroupOffsets.groupsOf(this).stream().filter(GroupAdmin::hasMembers).toList()) {
-      try {
-        eviction.ofAll(group);
-      } catch (ToolFailure failure) {
-        notes.add(
-            "%sthe members of group %s stay until their sessions expire: %s"
-                .formatted(label, group.groupId(), failure.getMessage()));
-      }
+    try {
+      GroupOffsets.groupsOf(this).stream().filter(GroupAdmin::hasMembers).forEach(eviction::ofAll);
+    } catch (ToolFailure failure) {
+      notes.add("some members stay until their sessions expire: " + failure.getMessage());
     }
   }
 

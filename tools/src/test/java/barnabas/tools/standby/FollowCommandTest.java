@@ -272,7 +272,7 @@ class FollowCommandTest extends StandbyFixture {
   }
 
   @Test
-  void aDamagedPointCountsAsNoneAndACopierReplacesIt() throws Exception {
+  void aDamagedPointStopsAPromotionAndARejoinUntilACopierReplacesIt() throws Exception {
     east.produce("orders", "a:1");
     east.run("consume orders --group the-staged-group").done();
     copyTo(west);
@@ -282,6 +282,7 @@ class FollowCommandTest extends StandbyFixture {
 
     assertThat(west.run("standby promote --execute" + quickly).err())
         .contains("the last point is damaged", "--force promotes what there is");
+    assertThat(standby(west, "rejoin --execute" + quickly).err()).contains("the only copy");
     east.produce("orders", "b:2");
     standby(west, "follow --once" + quickly).done();
 
