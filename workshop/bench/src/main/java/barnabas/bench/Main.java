@@ -40,7 +40,7 @@ public final class Main {
       System.exit(2);
       return;
     }
-    if (options.volume() != null) {
+    if (options.volume() != null && options.bandwidths() == null) {
       System.out.printf(
           "MiB/s, operations/s, µs and file system: --volume %s%n%n", options.volume());
     }
@@ -56,8 +56,12 @@ public final class Main {
     if (machine != null) {
       MachineReport.measureDisk(scratch, results);
     }
-    new Rounds(options, scratch, results).run();
-    new ClusterRounds(options, scratch, results).run();
+    if (options.bandwidths() instanceof Path picture) {
+      Bandwidths.measure(options, scratch, results, picture);
+    } else {
+      new Rounds(options, scratch, results).run();
+      new ClusterRounds(options, scratch, results).run();
+    }
     results.print(System.out);
     if (machine != null) {
       machine.write(options, results);

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param only names of the contenders
 /// @param profile file for a recording of Barnabas
 /// @param curves file for the picture of the curves, which are measured in place of the table
+/// @param bandwidths file for the picture over the disk's bandwidth, which is measured likewise
 /// @param chart file for the picture of the headline figures
 /// @param stored the results of earlier runs, to which this run adds
 /// @param volume the emulated volume that each broker gets; null for the local disk
@@ -54,6 +55,7 @@ record Options(
     int port,
     @Nullable Path profile,
     @Nullable Path curves,
+    @Nullable Path bandwidths,
     @Nullable Path chart,
     @Nullable ResultsFile stored,
     CloudVolume.@Nullable Type volume,
@@ -94,6 +96,7 @@ record Options(
           "port",
           "profile",
           "curves",
+          "bandwidths",
           "results",
           "chart",
           "soak",
@@ -171,6 +174,7 @@ record Options(
         count("port", given.getOrDefault("port", "29092")),
         profile == null ? null : output(profile),
         curves == null ? null : output(curves),
+        given.containsKey("bandwidths") ? output(given.get("bandwidths")) : null,
         given.containsKey("chart") ? output(given.get("chart")) : null,
         given.containsKey("results") ? new ResultsFile(output(given.get("results"))) : null,
         volume,
@@ -183,13 +187,44 @@ record Options(
     if (page == null) {
       return null;
     }
-    for (String other :
-        List.of("rows", "curves", "soak", "nodes", "move", "only", "turn", "results", "volume")) {
+    refuseBeside(given, "machine", "rows curves soak nodes move only turn results volume");
+    return new MachineReport(output(page), Runtime.getRuntime().availableProcessors());
+  }
+
+  private static void refuseBeside(Map<String, String> given, String option, String others) {
+    for (String other : others.split(" ", -1)) {
       if (given.containsKey(other)) {
-        throw new IllegalArgumentException("--machine can't be used with --" + other);
+        throw new IllegalArgumentException("--" + option + " can't be used with --" + other);
       }
     }
-    return new MachineReport(output(page), Runtime.getRuntime().availableProcessors());
+  }
+
+  /// The same options for other rows on another volume.
+  Options on(CloudVolume.Type otherVolume, List<Row> otherRows) {
+    return new Options(
+        launcher,
+        jdk,
+        kafka,
+        before,
+        rounds,
+        isQuick,
+        warmSeconds,
+        seconds,
+        throughputSeconds,
+        turns,
+        otherRows,
+        clusterRows,
+        kills,
+        only,
+        port,
+        profile,
+        curves,
+        bandwidths,
+        chart,
+        stored,
+        otherVolume,
+        folder,
+        machine);
   }
 
   private static Path folder(String text) {
@@ -213,6 +248,13 @@ record Options(
   }
 
   private static CloudVolume.@Nullable Type volume(Map<String, String> given) {
+    if (given.containsKey("bandwidths")) {
+      refuseBeside(
+          given,
+          "bandwidths",
+          "volume rows curves soak nodes move machine turn chart folder profile");
+      return Bandwidths.volume(0);
+    }
     String type = given.get("volume");
     if (type == null) {
       return null;

@@ -2,17 +2,21 @@ package barnabas.bench;
 
 import barnabas.bench.output.Svg;
 import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.stream.IntStream;
 
-/// Draws [Curve]s as one SVG picture: a panel each, both axes logarithmic, a line for each broker
-/// under comparison.
+/// Draws [Curve]s as one SVG picture: a panel each, and a line for each broker under comparison.
+/// Sizes that span orders of magnitude get logarithmic axes, and others linear ones from zero.
 final class Plot {
 
   private static final int COLUMNS = 2;
   private static final int PANEL_WIDTH = 420;
   private static final int PANEL_HEIGHT = 290;
   private static final int MARGIN = 55;
+  private static final int STEPS = 5;
   private static final int LEGEND_WIDTH = 150;
 
   private final Results results;
@@ -48,23 +52,25 @@ final class Plot {
     for (String contender : contenders) {
       curve.points().forEach(point -> costs.accept(cost(curve, point, contender)));
     }
-    int lowest = (int) Math.floor(Math.log10(costs.getMin()));
-    int highest = (int) Math.floor(Math.log10(costs.getMax())) + 1;
     int bottom = PANEL_HEIGHT - MARGIN;
     int right = PANEL_WIDTH - MARGIN;
-    var y = new Axis(Math.pow(10, lowest), Math.pow(10, highest), bottom, MARGIN);
-    var x =
-        new Axis(curve.points().getFirst().size(), curve.points().getLast().size(), MARGIN, right);
+    int smallest = curve.points().getFirst().size();
+    int largest = curve.points().getLast().size();
+    boolean isLinear = largest < 10 * smallest;
+    List<BigDecimal> ticks = isLinear ? evenTicks(costs.getMax()) : powersOfTen(costs);
+    var y = new Axis(ticks.getFirst().doubleValue(), ticks.getLast().doubleValue(), bottom, MARGIN);
+    var x = new Axis(isLinear ? 0 : smallest, largest, MARGIN, right);
+    String better = curve.unit().equals(Row.MB_PER_SECOND) ? "more" : "less";
     svg.text(
         PANEL_WIDTH / 2,
         MARGIN - 15,
         "black",
-        curve.load() + ": " + curve.unit() + " (less is better)");
+        "%s: %s (%s is better)".formatted(curve.load(), curve.unit(), better));
     svg.text(PANEL_WIDTH / 2, bottom + 35, "black", curve.axis());
-    for (int power = lowest; power <= highest; power++) {
-      int at = y.place(Math.pow(10, power));
+    for (BigDecimal tick : ticks) {
+      int at = y.place(tick.doubleValue());
       svg.add("<path d='M%d %d H%d' stroke='#ccc'/>", MARGIN, at, right);
-      svg.text(MARGIN / 2, at + 4, "gray", BigDecimal.ONE.scaleByPowerOfTen(power).toPlainString());
+      svg.text(MARGIN / 2, at + 4, "gray", tick.stripTrailingZeros().toPlainString());
     }
     for (Curve.Point point : curve.points()) {
       svg.text(x.place(point.size()), bottom + 18, "gray", String.valueOf(point.size()));
@@ -91,11 +97,26 @@ final class Plot {
     return results.median(point.row().name(), curve.unit(), contender);
   }
 
-  /// Maps values to pixels by their logarithm.
+  private static List<BigDecimal> powersOfTen(DoubleSummaryStatistics costs) {
+    return IntStream.rangeClosed(
+            (int) Math.floor(Math.log10(costs.getMin())),
+            (int) Math.floor(Math.log10(costs.getMax())) + 1)
+        .mapToObj(BigDecimal.ONE::scaleByPowerOfTen)
+        .toList();
+  }
+
+  private static List<BigDecimal> evenTicks(double most) {
+    BigDecimal step = BigDecimal.valueOf(most / STEPS).round(new MathContext(1, RoundingMode.UP));
+    return IntStream.rangeClosed(0, (int) (most / step.doubleValue()) + 1)
+        .mapToObj(count -> step.multiply(BigDecimal.valueOf(count)))
+        .toList();
+  }
+
+  /// Maps values to pixels: by their logarithm, unless it begins at zero.
   private record Axis(double low, double high, int lowPixel, int highPixel) {
     int place(double value) {
-      return lowPixel
-          + (int) Math.round((highPixel - lowPixel) * Math.log(value / low) / Math.log(high / low));
+      double share = low == 0 ? value / high : Math.log(value / low) / Math.log(high / low);
+      return lowPixel + (int) Math.round((highPixel - lowPixel) * share);
     }
   }
 }
