@@ -4,6 +4,8 @@ name: Release
 on:
   push:
     tags: ["v*"]
+  # On a branch, this builds everything and uploads nothing.
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -11,14 +13,18 @@ permissions:
 concurrency: release
 
 env:
-  RELEASE_TAG: ${{ github.ref_name }}
+  RELEASE_TAG: ${{ github.ref_type == 'tag' && github.ref_name || '' }}
   PROJECT_URL: ${{ github.server_url }}/${{ github.repository }}
   IMAGE_PREFIX: ${{ vars.IMAGE_PREFIX }}
+  DEBFULLNAME: The Barnabas authors
+  DEBEMAIL: ${{ vars.MAINTAINER_EMAIL }}
+  BARNABAS_CACHE_SECONDS: 900
 
 jobs:
   # Each architecture builds its own, since only it can make the start-up caches.
   packages:
     strategy:
+      fail-fast: false
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
     runs-on: ${{ matrix.runner }}
@@ -43,14 +49,12 @@ jobs:
         with:
           init-shell: none
       - run: packaging/publish packages
-        env:
-          DEBFULLNAME: The Barnabas authors
-          DEBEMAIL: ${{ vars.MAINTAINER_EMAIL }}
       - uses: actions/upload-artifact@v4
         with:
           name: publish-${{ matrix.runner }}
           path: target/publish
           if-no-files-found: error
+          overwrite: true
 
   common:
     runs-on: ubuntu-24.04
@@ -59,7 +63,15 @@ jobs:
     permissions:
       contents: read
       pages: read
+    outputs:
+      # Pages refuses two artifacts of one name, which a second attempt would give.
+      site: site-${{ github.run_attempt }}
     steps:
+      - name: Check the settings that only the last jobs need
+        if: ${{ !vars.MAVEN_API_URL || env.HAS_TOKEN != 'true' }}
+        env:
+          HAS_TOKEN: ${{ secrets.MAVEN_USER != '' && secrets.MAVEN_PASSWORD != '' }}
+        run: echo "Set MAVEN_API_URL, MAVEN_USER and MAVEN_PASSWORD; see CONTRIBUTING.md." && exit 1
       - *checkout
       - *trust
       - *java
@@ -79,12 +91,15 @@ jobs:
           name: publish-common
           path: target/publish
           if-no-files-found: error
+          overwrite: true
       - uses: actions/upload-pages-artifact@v4
         with:
+          name: site-${{ github.run_attempt }}
           path: target/site
+          retention-days: 30
 
-  # All of its steps can be repeated.
   upload:
+    if: github.ref_type == 'tag'
     needs: [packages, common]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
@@ -120,7 +135,7 @@ jobs:
   maven:
     needs: upload
     runs-on: ubuntu-24.04
-    timeout-minutes: 15
+    timeout-minutes: 45
     steps:
       - *checkout
       - uses: actions/download-artifact@v5
@@ -129,12 +144,12 @@ jobs:
           path: target/publish
       - run: packaging/publish maven
         env:
-          MAVEN_UPLOAD_URL: ${{ vars.MAVEN_UPLOAD_URL }}
+          MAVEN_API_URL: ${{ vars.MAVEN_API_URL }}
           MAVEN_USER: ${{ secrets.MAVEN_USER }}
           MAVEN_PASSWORD: ${{ secrets.MAVEN_PASSWORD }}
 
   site:
-    needs: upload
+    needs: [common, upload]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     environment: github-pages
@@ -143,3 +158,5 @@ jobs:
       id-token: write
     steps:
       - uses: actions/deploy-pages@v4
+        with:
+          artifact_name: ${{ needs.common.outputs.site }}

@@ -45,21 +45,35 @@ def validate(repository: Path) -> None:
 
 
 class Central(http.server.SimpleHTTPRequestHandler):
-    """Takes a bundle as the Publisher API does, checks it, and serves its files."""
+    """Takes a bundle as the Publisher API does, validates it when its status is asked for, and serves its files."""
 
     def do_POST(self) -> None:
-        body = self.rfile.read(int(self.headers["Content-Length"]))
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         if self.headers["Authorization"] != "Bearer " + base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode():
             self.send_error(401)
-            return
+        elif self.path.startswith("/api/v1/publisher/upload?"):
+            self.unpack(body)
+            self.answer(201, "deployment-1")
+        elif self.path == "/api/v1/publisher/status?id=deployment-1":
+            try:
+                validate(Path(self.directory))
+                self.answer(200, json.dumps({"deploymentState": "PUBLISHED"}))
+            except AssertionError as fault:
+                self.answer(200, json.dumps({"deploymentState": "FAILED", "errors": str(fault)}))
+        else:
+            self.send_error(404)
+
+    def unpack(self, body: bytes) -> None:
         form = email.message_from_bytes(f"Content-Type: {self.headers['Content-Type']}\n\n".encode() + body)
         bundle = next(part for part in form.walk() if part.get_param("name", header="content-disposition") == "bundle")
         content = bundle.get_payload(decode=True)
         assert isinstance(content, bytes)
         zipfile.ZipFile(io.BytesIO(content)).extractall(self.directory)
-        validate(Path(self.directory))
-        self.send_response(201)
+
+    def answer(self, status: int, text: str) -> None:
+        self.send_response(status)
         self.end_headers()
+        self.wfile.write(text.encode())
 
     def log_message(self, *_: object) -> None:
         """A test's output has no line for each download."""

@@ -46,7 +46,7 @@ class Uploads(unittest.TestCase):
         os.environ.update(
             SSL_CERT_FILE=str(cls.enterClassContext(registry(cls.folder))), no_proxy="*", NO_PROXY="*",
             REGISTRY_USER=USER, REGISTRY_PASSWORD=PASSWORD, MAVEN_USER=USER, MAVEN_PASSWORD=PASSWORD,
-            MAVEN_UPLOAD_URL=f"http://127.0.0.1:{MAVEN_PORT}/api/v1/publisher/upload",
+            MAVEN_API_URL=f"http://127.0.0.1:{MAVEN_PORT}/api/v1/publisher",
             REGISTRY_AUTH_FILE=str(cls.folder / "auth.json"), HELM_REGISTRY_CONFIG=str(cls.folder / "auth.json"))
         publish("images")
         publish("maven")
@@ -158,7 +158,14 @@ class Uploads(unittest.TestCase):
         self.assertTrue(notes.lstrip().startswith("### Before you upgrade"), notes[:100])
         self.assertEqual(re.findall(r"\]\((?!https://)[^)]*", notes), [])
 
-    def test_a_wrong_tag_or_password_is_refused(self):
+    def test_a_rejected_bundle_fails_its_step(self):
+        stray = self.folder / "maven/stray.pom"
+        stray.write_text("<project/>")
+        self.addCleanup(stray.unlink)
+        self.assertIn("stray.pom lacks groupId", publish("maven", check=False).stderr)
+
+    def test_a_wrong_tag_prefix_or_password_is_refused(self):
+        self.assertIn("another IMAGE_PREFIX", publish("images", check=False, IMAGE_PREFIX=f"{PREFIX}2").stderr)
         self.assertIn("pom.xml has the version", publish("images", check=False, RELEASE_TAG="v9.9.9").stderr)
         self.assertIn("401", publish("maven", check=False, MAVEN_PASSWORD="wrong").stderr)
         self.assertNotEqual(publish("images", check=False, REGISTRY_PASSWORD="wrong").returncode, 0)
