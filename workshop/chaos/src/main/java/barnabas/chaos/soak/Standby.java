@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /// A standby of one node, whose copier reaches the cluster over a [SlowLink]. Neither process
@@ -85,7 +86,9 @@ final class Standby {
           Sequence.requireEqual(
               "after the promotion, the offset of %s in %s".formatted(group, input),
               ends.getOrDefault(lane, 0L),
-              consumer.committed(Set.of(input)).get(input).offset());
+              consumer.committed(Set.of(input)).get(input) instanceof OffsetAndMetadata found
+                  ? found.offset()
+                  : -1L);
         }
       }
     }
