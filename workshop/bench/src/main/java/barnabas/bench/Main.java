@@ -69,6 +69,11 @@ public final class Main {
     } else if (options.volume() == null) {
       Targets.print(Targets.all(), results, System.out);
     }
+    draw(options, results);
+    System.exit(results.isComplete() ? 0 : 1);
+  }
+
+  private static void draw(Options options, Results results) throws IOException {
     Path chart = options.chart();
     if (chart != null) {
       Files.writeString(chart, HeadlineChart.of(results));
@@ -77,7 +82,6 @@ public final class Main {
     if (picture != null && results.isComplete()) {
       Files.writeString(picture, Plot.of(Curve.all(), results));
     }
-    System.exit(results.isComplete() ? 0 : 1);
   }
 
   /// Another broker that listens there would be measured in place of ours.
