@@ -14,9 +14,11 @@ import barnabas.tools.standby.PartitionFollower.Mode;
 import barnabas.tools.standby.PartitionFollower.Policy;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.TakeStandbyPointResponse;
 import barnabas.wire.TakeStandbyPointResponse.PointCommit;
+import barnabas.wire.TakeStandbyPointResponse.PointPartition;
 import barnabas.wire.TakeStandbyPointResponse.PointTopic;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
@@ -99,18 +101,40 @@ final class Copier {
     if (last instanceof LastPoint.Readable read) {
       resume(read.replay().stored(), read.preview());
     } else if (last != null) {
-      replaceDamaged(last.fault());
+      replaceDamaged(last);
     }
     firstOffset = staging.nextOffset();
   }
 
   /// A damaged point is given up only if no replica can repair it, and the source can replace it.
-  private void replaceDamaged(String fault) {
-    if (!staging.hasAllReplicas() || !takePoint(source).obstacle().isEmpty()) {
+  private void replaceDamaged(LastPoint damaged) {
+    TakeStandbyPointResponse present = takePoint(source);
+    if (!staging.hasAllReplicas() || !present.obstacle().isEmpty()) {
       throw new ToolFailure(
-          ErrorCode.CORRUPT_MESSAGE, fault + "; waiting for all brokers of both clusters");
+          ErrorCode.CORRUPT_MESSAGE,
+          damaged.fault() + "; waiting for all brokers of both clusters");
     }
-    discardPoints(fault);
+    Map<TopicPartition, PointPartition> atSource = new HashMap<>();
+    for (PointTopic topic : present.topics()) {
+      for (int index = 0; index < topic.partitions().size(); index++) {
+        atSource.put(new TopicPartition(topic.name(), index), topic.partitions().get(index));
+      }
+    }
+    var ends = standby.endOffsets(TopicDefinition.partitionsOf(topics.copies()));
+    damaged
+        .unreached(topics.copies(), ends)
+        .forEach(
+            (partition, staged) -> {
+              PointPartition now = atSource.getOrDefault(partition, PointPartition.DEFAULT);
+              if (now.endOffset() < staged.endOffset()
+                  || now.replacedBeforeEpoch() > staged.leaderEpoch()) {
+                throw new ToolFailure(
+                    ErrorCode.CORRUPT_MESSAGE,
+                    "%s, and the source may have lost its records of %s; './barnabas standby promote --force' and a rejoin give those up"
+                        .formatted(damaged.fault(), partition));
+              }
+            });
+    discardPoints(damaged.fault());
   }
 
   private void discardPoints(String fault) {

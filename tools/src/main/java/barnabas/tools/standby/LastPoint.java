@@ -1,12 +1,18 @@
 package barnabas.tools.standby;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.client.TopicPartition;
 import barnabas.metadata.schema.StagedPoint;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.TakeStandbyPointResponse.PointPartition;
+import barnabas.wire.Uuid;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +24,44 @@ sealed interface LastPoint {
 
   /// Why transactions would be torn; empty if none would be.
   String fault();
+
+  /// The point's end and leader epoch in each partition whose log ends before it.
+  default Map<TopicPartition, PointPartition> unreached(
+      Collection<TopicDefinition> topics, Map<TopicPartition, Long> ends) {
+    Map<Uuid, TopicDefinition> byId = PointReplay.byId(topics);
+    Map<TopicPartition, PointPartition> all = new HashMap<>();
+    for (StagedPoint.CoveredTopic covered : point().topics()) {
+      if (!(byId.get(covered.topicId()) instanceof TopicDefinition topic)) {
+        continue;
+      }
+      for (int index = 0; index < covered.endOffsets().size(); index++) {
+        var partition = new TopicPartition(topic.name(), index);
+        long end = covered.endOffsets().get(index);
+        int epoch = index < covered.leaderEpochs().size() ? covered.leaderEpochs().get(index) : 0;
+        if (ends.getOrDefault(partition, 0L) < end) {
+          all.put(partition, PointPartition.DEFAULT.withEndOffset(end).withLeaderEpoch(epoch));
+        }
+      }
+    }
+    return all;
+  }
+
+  /// The point without its commits in [#unreached] partitions. The transaction that is open there
+  /// may be an earlier one of the same producer, which the source has aborted.
+  default StagedPoint reachedPart(
+      Collection<TopicDefinition> topics, Map<TopicPartition, Long> ends) {
+    Map<Uuid, TopicDefinition> byId = PointReplay.byId(topics);
+    Set<TopicPartition> lacking = unreached(topics, ends).keySet();
+    return point()
+        .withCommits(
+            point().commits().stream()
+                .filter(
+                    each ->
+                        byId.get(each.topicId()) instanceof TopicDefinition topic
+                            && !lacking.contains(
+                                new TopicPartition(topic.name(), each.partition())))
+                .toList());
+  }
 
   record Readable(PointReplay replay, PointReplay.Preview preview) implements LastPoint {
     @Override

@@ -74,7 +74,7 @@ record Promotion(Site site, KeptGroups kept, boolean isForced) {
     Collection<TopicDefinition> topics =
         last instanceof LastPoint.Readable readable ? applyPoint(before, claim, readable) : before;
     SortedMap<TopicPartition, Long> ends = claim.fence(topics);
-    StagedPoint point = last == null ? StagedPoint.DEFAULT : last.point();
+    StagedPoint point = last == null ? StagedPoint.DEFAULT : last.reachedPart(topics, ends);
     var open = OpenTransactions.of(standby, topics, point);
     rememberEnds(claim, topics, ends, open);
     open.end(standby, ends);
