@@ -48,7 +48,8 @@ class Debian(EngineCase):
         def as_user(user, command, **options):
             return run("podman", "run", "--volumes-from=service", f"--user={user}", "debian-installed",
                        *command.split(), **options)
-        read = "grep -rl PAR1 /var/lib/barnabas-tables"
+        # The broker's claim to the folder is no file of a table, and only the broker reads it.
+        read = "grep -rl --exclude-dir=barnabas-owner PAR1 /var/lib/barnabas-tables"
         self.assertIn("Keeping the Iceberg tables", as_user("root", "dpkg --purge barnabas").stdout)
         self.assertIn(".parquet", as_user("nobody:barnabas", read).stdout)
         self.assertIn("Permission denied", as_user("nobody", read, check=False).stderr)
