@@ -4,6 +4,7 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
+import barnabas.client.GroupAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.host.http.HttpUser;
@@ -173,9 +174,7 @@ public final class CatalogReader {
     boolean hasWriters =
         admin.groups().stream()
             .anyMatch(
-                each ->
-                    each.groupId().equals(CatalogLog.TOPIC)
-                        && !each.groupState().matches("Empty|Dead"));
+                each -> each.groupId().equals(CatalogLog.TOPIC) && GroupAdmin.hasMembers(each));
     int own = settings.keys().settings().nodeId();
     statuses.replaceAll(
         (_, last) ->

@@ -256,10 +256,12 @@ public record GroupsCommand(Terminal terminal) {
             "%s has no such member; './barnabas groups describe %s' shows them"
                 .formatted(group, group));
       }
-      var eviction = new Eviction(admin, "evicted by hand");
-      admin.groups().stream()
-          .filter(each -> each.groupId().equals(group))
-          .forEach(each -> eviction.of(each, leavers));
+      var listed =
+          admin.groups().stream()
+              .filter(each -> each.groupId().equals(group))
+              .findFirst()
+              .orElseThrow(() -> new ToolFailure("no broker lists the group " + group + " now"));
+      new Eviction(admin, "evicted by hand").of(listed, leavers);
       leavers.forEach(
           one -> terminal.result("evicted " + one.memberId(), Map.of("member", one.memberId())));
     }

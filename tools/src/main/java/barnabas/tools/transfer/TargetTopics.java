@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.ConfigAdmin;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.metadata.command.TopicSettings;
@@ -19,7 +18,6 @@ import barnabas.wire.CreateTopicsRequest.CreatableTopic;
 import barnabas.wire.CreateTopicsRequest.CreatableTopicConfig;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -404,7 +402,6 @@ public final class TargetTopics {
   }
 
   private void alter(String topic, SortedMap<String, @Nullable String> changes) {
-    target.<AlterConfigsResourceResponse>ask(
-        (one, reply) -> one.configs().alter(ConfigAdmin.Resource.topic(topic), changes, reply));
+    target.configure(new TreeMap<>(Map.of(topic, changes)));
   }
 }

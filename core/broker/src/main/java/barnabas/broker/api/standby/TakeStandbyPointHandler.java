@@ -28,8 +28,6 @@ import barnabas.wire.TakeStandbyPointResponse;
 record TakeStandbyPointHandler(Shard shard, ControllerClient controller, PointQueries queries)
     implements Handler {
 
-  private static final int TIMEOUT_MS = PointQueries.TIMEOUT_MS;
-
   @Override
   public void handle(RequestContext context) {
     var _ = TakeStandbyPointRequest.read(context.body(), context.version());
@@ -45,7 +43,10 @@ record TakeStandbyPointHandler(Shard shard, ControllerClient controller, PointQu
       StandbyState none = StandbyState.NONE;
       StandbyState first = none.next(none.role(), self.incarnationId().toString(), none.source());
       controller.submit(
-          context, new SetStandbyState(first.text(), 0, 0, false), TIMEOUT_MS, _ -> take(context));
+          context,
+          new SetStandbyState(first.text(), 0, 0, false),
+          PointQueries.TIMEOUT_MS,
+          _ -> take(context));
     } else {
       take(context);
     }
@@ -60,7 +61,7 @@ record TakeStandbyPointHandler(Shard shard, ControllerClient controller, PointQu
     controller.submit(
         context,
         new ReadIndex(),
-        TIMEOUT_MS,
+        PointQueries.TIMEOUT_MS,
         verdict -> {
           if (verdict.refused()) {
             context.fail(verdict.code(), String.valueOf(verdict.message()));
