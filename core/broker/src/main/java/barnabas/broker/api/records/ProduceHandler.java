@@ -69,7 +69,7 @@ final class ProduceHandler implements Handler {
     ProduceRequest request =
         DuplicatePartitions.resolve(ProduceRequest.read(context.body(), context.version()));
     ErrorCode refusal = refusal(context, request);
-    if (refusal == ErrorCode.NONE && request.transactionalId() != null) {
+    if (refusal == ErrorCode.NONE && !transactionState.exists() && hasTransactionalBatch(request)) {
       // A producer from another cluster would retry until a coordinator exists to refuse it.
       transactionState.begin();
     }
