@@ -4,6 +4,7 @@ Those are the published jars, which lack some classes of their modules.
 """
 
 import re
+import shutil
 import unittest
 import zipfile
 
@@ -42,6 +43,8 @@ def adapted(source, copy):
     text = source.read_text()
     for before, now in CHANGED.items():
         text = text.replace(before, now)
+    if source.parent.name == "application":
+        text = text.replace("import barnabas.testkit.Barnabas;", "import barnabas.host.Barnabas;")
     copy.parent.mkdir(parents=True, exist_ok=True)
     copy.write_text(text)
     return copy
@@ -61,12 +64,13 @@ class Programs:
         cls.old_jars = home / "tools/target/dist/*"
         sources = [adapted(file, cls.scratch / file.relative_to(home))
                    for tree in (*cls.sdk.glob("*/src/test/java/barnabas/application"),
-                                *cls.sdk.glob("testkit*/src/test/java"), home / "examples/junit/src")
+                                *cls.sdk.glob("testkit*/src/test/java"),
+                                home / "services/schemas/testkit/src/test/java", home / "examples/junit/src")
                    for file in tree.rglob("*.java") if file.stem not in LEFT_OUT]
         # A release's build leaves its testkit out, so the compiler reads the sources. It writes no class of those.
         run(JDK / "bin/javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-implicit:none", "-parameters",
             "-sourcepath", cls.sdk / "testkit/src/main/java", "-cp", class_path(cls.old_jars),
-            "-d", cls.scratch, HERE / "Server.java", *sources)
+            "-d", cls.scratch, HERE / "Server.java", HERE / "Barnabas.java", *sources)
 
     def junit(self, classes, *jars):
         report = run(*JAVA, f"-Dbroker.launcher={HOME}/barnabas", f"-Dbroker.port={next(PORTS)}",
@@ -103,3 +107,10 @@ class Release03(Programs, unittest.TestCase):
 
 class Release04(Release03):
     version = "0.4"
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        # RouteSurfaceTest reads the release's routes from the working folder.
+        surface = "src/test/resources/surface"
+        shutil.copytree(built(cls.version) / "services/schemas/testkit" / surface, cls.scratch / surface)
