@@ -1,5 +1,10 @@
 package barnabas.tables.files;
 
+import org.apache.iceberg.exceptions.NotFoundException;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.io.UncheckedIOException;
+import java.util.Comparator;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -25,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A table in the built-in catalog. Owned by one thread.
 final class LogOperations implements TableOperations {
+  private static final Logger LOG = LoggerFactory.getLogger(LogOperations.class);
+
   private final CatalogLog log;
   private final WarehouseIo io;
   private final String topic;
@@ -96,6 +103,31 @@ final class LogOperations implements TableOperations {
   @Override
   public LocationProvider locationProvider() {
     return LocationProviders.locationsFor(requireNonNull(current()).location(), Map.of());
+  }
+
+  /// The last metadata that the table's folder has after the current one; null if it has none.
+  @Nullable TableMetadata later() {
+    String folder = requireNonNull(current()).location() + "/metadata/";
+    long version = version(entry.location());
+    for (String name :
+        io.list(folder).stream()
+            .filter(each -> version(each) > version)
+            .sorted(Comparator.comparingLong(LogOperations::version).reversed())
+            .toList()) {
+      try {
+        return read(folder + name);
+      } catch (IOException | UncheckedIOException | NotFoundException e) {
+        LOG.warn("skipping the unreadable metadata file {}{}: {}", folder, name, e.toString());
+      }
+    }
+    return null;
+  }
+
+  /// -1 for a file whose name has no version.
+  private static long version(String file) {
+    return MetadataChecksum.Name.of(file) instanceof MetadataChecksum.Name name
+        ? name.version()
+        : -1;
   }
 
   private TableMetadata read(String file) throws IOException {

@@ -73,6 +73,9 @@ public final class PinnedTable implements AutoCloseable {
     UNKNOWN
   }
 
+  /// A metadata file that follows the catalog's, and the position of its last commit.
+  public record LaterState(String file, String position) {}
+
   PinnedTable(String name, TableOperations catalog, WarehouseIo io) {
     this.io = io;
     operations = new PinnedOperations(catalog, io, System.currentTimeMillis());
@@ -93,6 +96,15 @@ public final class PinnedTable implements AutoCloseable {
     if (operations.catalog() instanceof LogOperations builtIn && builtIn.isUnversioned()) {
       builtIn.commit(metadata(), metadata());
     }
+  }
+
+  /// What the table's folder has beyond the built-in catalog, which may have been put back to an
+  /// earlier time; null if it has nothing.
+  public @Nullable LaterState laterState() {
+    return operations.catalog() instanceof LogOperations builtIn
+            && builtIn.later() instanceof TableMetadata later
+        ? new LaterState(later.metadataFileLocation(), later.property(POSITION, ""))
+        : null;
   }
 
   /// False if the table's catalog can't have a partition by a nested field.

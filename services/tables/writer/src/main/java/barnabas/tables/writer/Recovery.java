@@ -1,5 +1,7 @@
 package barnabas.tables.writer;
 
+import static java.util.stream.Collectors.joining;
+import java.util.stream.IntStream;
 import barnabas.admin.text.ToolFailure;
 import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.WriterOptions;
@@ -33,7 +35,7 @@ final class Recovery {
   /// Returns when the topic's tables may be written.
   ///
   /// @throws Blocked until the operator has accepted that
-  void requireAccepted(TableConfig config, BooleanSupplier hasTime) {
+  void requireAccepted(TableConfig config, TopicBounds bounds, BooleanSupplier hasTime) {
     if (accepted.equals(config.recoveries())) {
       return;
     }
@@ -46,7 +48,7 @@ final class Recovery {
     blockedState = List.of(version, config);
     PinnedTable table = context.catalog().load(context.names().rows(topic), topic);
     if (table != null && !recoveries(table).equals(config.recoveries())) {
-      resume(config, table, hasTime);
+      resume(config, bounds, table, hasTime);
     }
     accepted = config.recoveries();
   }
@@ -58,7 +60,7 @@ final class Recovery {
     }
   }
 
-  private void resume(TableConfig config, PinnedTable table, BooleanSupplier hasTime) {
+  private void resume(TableConfig config, TopicBounds bounds, PinnedTable table, BooleanSupplier hasTime) {
     PinnedTable errors =
         context.catalog().load(context.names().errors(config.topic()), config.topic());
     List<PinnedTable> both = errors == null ? List.of(table) : List.of(table, errors);
@@ -67,7 +69,8 @@ final class Recovery {
       block =
           new Blocked(
               "the cluster was recovered, or has taken over the warehouse, or the folder barnabas-owner there was emptied, so its catalog may be outdated; after a resume, the files that only a newer catalog had are deleted"
-                  + differences(config, table, errors, hasTime),
+                  + differences(config, table, errors, hasTime)
+                  + laterRows(bounds, both),
               token);
       throw block;
     }
@@ -75,6 +78,32 @@ final class Recovery {
         .filter(PinnedTable::isBuiltIn)
         .forEach(each -> new Cleanup(each).forgetIncompleteHistory());
     note(config, table);
+  }
+
+  /// Names the rows that a resume gives up. Offsets that the topic has may be of other records by
+  /// now, so the advice does not depend on the count.
+  private static String laterRows(TopicBounds bounds, List<PinnedTable> both) {
+    PinnedTable table = both.getFirst();
+    if (!(table.laterState() instanceof PinnedTable.LaterState later)) {
+      return "";
+    }
+    List<Long> reached = Position.parse(later.position()).offsets();
+    long more = countBeyond(reached, Position.parse(table.position()).offsets());
+    return more == 0
+        ? ""
+        : "; the warehouse has a later state of the table, %s, with the rows of %d more offsets; %d of those are beyond the topic's end. A resume writes only the topic's records again, so to keep the other rows, first copy %s"
+            .formatted(
+                later.file(),
+                more,
+                Math.min(more, countBeyond(reached, bounds.endOffsets())),
+                both.stream().map(each -> each.table().location()).collect(joining(" and ")));
+  }
+
+  /// Both lists are by partition.
+  private static long countBeyond(List<Long> offsets, List<Long> limits) {
+    return IntStream.range(0, offsets.size())
+        .mapToLong(at -> Math.max(0, offsets.get(at) - (at < limits.size() ? limits.get(at) : 0)))
+        .sum();
   }
 
   /// A disk from an earlier time gives the same leader epochs to other records, so no fetch notices

@@ -221,7 +221,7 @@ final class TableWriter implements AutoCloseable {
   /// @return whether no work is left
   private boolean round(TableConfig config, TopicBounds bounds) {
     missingFiles.requireNone(config, bounds, roundMs);
-    recovery.requireAccepted(config, turns(LONG_TURNS));
+    recovery.requireAccepted(config, bounds, turns(LONG_TURNS));
     var reader =
         new RecordReader(topic, context.registry(), config.jsonColumns(), config.timestampUnit());
     try (var errors = new ErrorTable(context.catalog(), context.names().errors(topic), config);

@@ -57,8 +57,17 @@ record TopicBounds(
 
   /// By partition; 0 for one that is offline.
   List<Long> startOffsets() {
+    return byPartition(starts);
+  }
+
+  /// By partition; 0 for one that is offline.
+  List<Long> endOffsets() {
+    return byPartition(ends);
+  }
+
+  private List<Long> byPartition(Map<TopicPartition, Long> offsets) {
     var all = new long[partitionCount()];
-    starts.forEach((partition, offset) -> all[partition.partition()] = offset);
+    offsets.forEach((partition, offset) -> all[partition.partition()] = offset);
     return Arrays.stream(all).boxed().toList();
   }
 }

@@ -1,5 +1,7 @@
 package barnabas.tables.writer;
 
+import barnabas.tables.catalog.MetadataChecksum;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.tables.catalog.CatalogLog;
@@ -77,6 +79,30 @@ class TakeOverTest {
     topic.configs.put(WriterOptions.RECOVERIES, "1");
 
     topic.resume("1 records differ");
+  }
+
+  @Test
+  void aTakeOverNamesTheRowsThatOnlyTheWarehouseHas() throws IOException {
+    var topic = rig.topic();
+    String older = write(topic, 1);
+    write(topic, 2);
+    var table = topic.table();
+    // As if it had read five more records, which the cluster has lost.
+    String ahead = table.position().replace("\"offsets\":[3", "\"offsets\":[8");
+    table.append(ahead, List.of());
+    String later = table.metadata().metadataFileLocation();
+    // The former owner has crashed while it wrote the next file.
+    Files.writeString(
+        path(later)
+            .resolveSibling(new MetadataChecksum().name(99, System.currentTimeMillis() + 1_000)),
+        "{");
+
+    takeOver(topic, older);
+
+    topic.resume(
+        "a later state of the table, %s, with the rows of 7 more offsets; 5 of those are beyond the topic's end. A resume writes only the topic's records again, so to keep the other rows, first copy %s"
+            .formatted(later, table.table().location()));
+    assertThat(topic.rows()).hasSize(3);
   }
 
   @Test
