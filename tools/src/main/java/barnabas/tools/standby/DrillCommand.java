@@ -63,7 +63,7 @@ final class DrillCommand implements Callable<Integer> {
         check("the last point is whole and recent", () -> requirePoint(site, ageMsMax));
       }
       check("this user may promote", () -> requirePermissions(site));
-      check("the copier reports no trouble", () -> require(state.trouble()));
+      check("the copier's last report has no trouble", () -> require(state.trouble()));
       check(
           "no switch or promotion is unfinished",
           () -> require(state.role() == Role.STANDBY ? "" : "the role is " + state.role().label()));

@@ -1,5 +1,6 @@
 package barnabas.tools.standby;
 
+import java.nio.file.Files;
 import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
@@ -39,6 +40,21 @@ record Rejoin(Site site, Site source, String sourceAddress) {
   /// Compares the clusters, and changes nothing.
   List<TopicDivergence> plan() {
     return compare(followed(check()), false);
+  }
+
+  /// Refuses a folder that [#run] would fail on after it has closed the cluster. A closed cluster's
+  /// files may be those of an interrupted run, which [UnsentRecords#save] compares.
+  void requireUsable(Path folder) {
+    UnsentRecords.requireWritable(folder);
+    if (!Files.exists(folder) || site.state().role() == Role.CLOSED) {
+      return;
+    }
+    for (TopicDivergence each : plan()) {
+      Path file = UnsentRecords.fileOf(folder, each);
+      if (each.hasDiverged() && Files.exists(file)) {
+        throw new ToolFailure(file + " exists, and is not replaced; give --save another folder");
+      }
+    }
   }
 
   /// @param folder for the unsent records; null after a switch, when no topic may have diverged

@@ -69,7 +69,7 @@ final class RejoinStandbyCommand implements Callable<Integer> {
         terminal.println("nothing was changed; add --execute to make this cluster a standby");
         return 0;
       }
-      UnsentRecords.requireWritable(folder);
+      rejoin.requireUsable(folder);
       try {
         rejoin.run(folder).forEach(this::print);
       } catch (ToolFailure failure) {
@@ -87,7 +87,7 @@ final class RejoinStandbyCommand implements Callable<Integer> {
 
   private void print(TopicDivergence divergence, long unsent) {
     String topic = divergence.topic().name();
-    String file = folder.resolve(topic + ".jsonl").toString();
+    String file = UnsentRecords.fileOf(folder, divergence).toString();
     String saved =
         unsent == 0
             ? "it has no unsent records"
@@ -96,7 +96,7 @@ final class RejoinStandbyCommand implements Callable<Integer> {
                     Counts.of(unsent, "unsent record"), execute ? "saved" : "would be saved", file);
     if (!divergence.isRelated()) {
       terminal.result(
-          "the primary has deleted %s, or never had it, so it %s deleted here; %s. Load them only if it never had the topic"
+          "the primary has deleted %s, or never had it, so it %s deleted here; %s. Load the file only if the topic was not deleted on purpose"
               .formatted(topic, execute ? "is" : "would be", saved.replace("unsent ", "")),
           Map.of("topic", topic, "savedRecords", unsent, "file", unsent == 0 ? "" : file));
       return;

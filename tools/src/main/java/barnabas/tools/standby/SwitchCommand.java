@@ -53,6 +53,13 @@ final class SwitchCommand implements Callable<Integer> {
       Switchover.Roles roles = cancel ? switchover.readPair() : switchover.check();
       String winner = cancel ? from.address : address;
       String loser = cancel ? address : from.address;
+      if (!cancel && roles.areSwapped()) {
+        terminal.result(
+            "%s is the primary already, so nothing was changed; to make %s the primary, swap --from and -b"
+                .formatted(winner, loser),
+            Map.of("primary", winner, "standby", loser));
+        return 0;
+      }
       List<String> unselected = cancel ? List.of() : switchover.unselectedTopics();
       if (!unselected.isEmpty()) {
         terminal.result(

@@ -36,7 +36,11 @@ record Switchover(Site primary, Site standby, String standbyAddress, KeptGroups 
 
   /// The states of both clusters. Each change of a role names the state that it replaces, so two
   /// commands can't both act on one reading.
-  record Roles(StandbyState from, StandbyState to) {}
+  record Roles(StandbyState from, StandbyState to) {
+    boolean areSwapped() {
+      return to.isPrimary() && from.role() == Role.STANDBY;
+    }
+  }
 
   /// @throws ToolFailure unless the roles can be swapped, or have been
   Roles check() {
@@ -98,7 +102,9 @@ record Switchover(Site primary, Site standby, String standbyAddress, KeptGroups 
   ///
   /// @param roles from [#readPair]
   void cancel(Roles roles) {
-    if (!roles.to.role().mayBecome(Role.SWITCHING)) {
+    if (roles.areSwapped()) {
+      throw new ToolFailure("no switch is under way, and -b names the primary");
+    } else if (!roles.to.role().mayBecome(Role.SWITCHING)) {
       throw new ToolFailure("the promotion has begun, so the switch can only be finished");
     }
     // A running switch can then neither promote the standby nor close the primary.

@@ -50,6 +50,10 @@ record UnsentRecords(Site site, SourceMarkers atSource, TopicDivergence divergen
     }
   }
 
+  static Path fileOf(Path folder, TopicDivergence divergence) {
+    return folder.resolve(divergence.topic().name() + ".jsonl");
+  }
+
   long count() {
     return visit((_, _) -> {});
   }
@@ -58,7 +62,7 @@ record UnsentRecords(Site site, SourceMarkers atSource, TopicDivergence divergen
   ///
   /// @return the number of records
   long save(Path folder) {
-    Path file = folder.resolve(divergence.topic().name() + ".jsonl");
+    Path file = fileOf(folder, divergence);
     try {
       Files.createDirectories(folder);
       Path draft = Files.createTempFile(folder, ".unsent", ".tmp");

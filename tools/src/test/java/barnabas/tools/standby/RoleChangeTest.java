@@ -106,7 +106,20 @@ class RoleChangeTest extends StandbyFixture {
   }
 
   @Test
-  void aRejoinSavesTheUnsentRecordsInAFileThatProduceLoads() {
+  void aSwitchSaysSoIfItsStandbyIsThePrimaryAlready() {
+    east.produce("orders", "a:1");
+    copyTo(west);
+
+    assertThat(standby(west, "switch --execute").out()).doesNotContain("already");
+
+    assertThat(standby(west, "switch --execute").out())
+        .contains("is the primary already", "nothing was changed", "swap --from and -b");
+    assertThat(standby(west, "switch --cancel --execute").refused())
+        .contains("no switch is under way");
+  }
+
+  @Test
+  void aRejoinSavesTheUnsentRecordsInAFileThatProduceLoads() throws IOException {
     east.produce("orders", "a:sent");
     east.produce("quiet", "a:sent");
     copyTo(west);
@@ -121,6 +134,10 @@ class RoleChangeTest extends StandbyFixture {
     assertThat(standby(east, "rejoin").out()).contains("2 unsent records would be saved");
     assertThat(standby(east, "rejoin --execute --save pom.xml/unsent").refused())
         .contains("pom.xml is not a folder");
+    Path used = Files.createDirectory(folder.resolve("used"));
+    Files.writeString(used.resolve("orders.jsonl"), "{}");
+    assertThat(standby(east, "rejoin --execute --save " + used).refused())
+        .contains("orders.jsonl exists");
     assertThat(east.run("standby status").out()).doesNotContain("closed");
     standby(east, "rejoin --execute --save " + saved).done();
     assertThat(east.run("standby promote --execute").refused())
