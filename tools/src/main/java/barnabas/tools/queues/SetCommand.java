@@ -1,5 +1,7 @@
 package barnabas.tools.queues;
 
+import static java.util.stream.Collectors.joining;
+import java.util.Arrays;
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.queues.QueueSettings;
@@ -90,6 +92,22 @@ public final class SetCommand implements Runnable {
     this.terminal = terminal;
   }
 
+  private static String delays(String typed) {
+    return typed.equalsIgnoreCase("none")
+        ? ""
+        : Arrays.stream(typed.split(",", -1)).map(SetCommand::delay).collect(joining(","));
+  }
+
+  /// Converts a duration that only commands know, such as `1.5s`. The broker judges the others.
+  private static String delay(String typed) {
+    if (ShareConfigs.delayMs(typed.strip()) >= 0 || !Times.isSpan(typed.strip())) {
+      return typed;
+    }
+    long ms = Times.spanMs("--backoff: ", typed.strip());
+    // The config takes nine digits, which are only 11 days in milliseconds.
+    return ms % 1_000 == 0 ? ms / 1_000 + "s" : ms + "ms";
+  }
+
   @Override
   public void run() {
     String topic =
@@ -101,7 +119,7 @@ public final class SetCommand implements Runnable {
           "--dead-letter-topic: the name must begin with dlq. If the brokers have another errors.deadletterqueue.topic.name.prefix, use './barnabas configs'");
     }
     var changes = new TreeMap<String, @Nullable String>();
-    changes.put(QueueSettings.BACKOFF, "none".equalsIgnoreCase(backoff) ? "" : backoff);
+    changes.put(QueueSettings.BACKOFF, backoff == null ? null : delays(backoff));
     changes.put(QueueSettings.ATTEMPTS, attempts == null ? null : attempts.toString());
     changes.put(
         QueueSettings.LOCK, lock == null ? null : Long.toString(Times.spanMs("--lock: ", lock)));

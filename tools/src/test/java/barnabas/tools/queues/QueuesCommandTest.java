@@ -45,6 +45,14 @@ class QueuesCommandTest {
   }
 
   @Test
+  void theBackoffTakesAllFormsOfDurations() {
+    broker.run("queues", "set", "forms", "--backoff", "1s, 1.5s,1h 30min,1.5 days").done();
+
+    assertThat(broker.run("configs", "describe", "--group", "forms").out())
+        .contains("1s,1500ms,5400s,129600s");
+  }
+
+  @Test
   void onlyANewQueueWithoutAChosenStartGetsAHint() {
     queue("chosen", "k:a\n");
     broker.run("queues", "set", "unchosen", "--backoff", "1h").done();
