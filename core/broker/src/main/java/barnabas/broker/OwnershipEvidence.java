@@ -25,7 +25,7 @@ record OwnershipEvidence(
     if (store == Ownership.Store.TABLES && Identity.isRehearsal(image.clusterId())) {
       return "it is a rehearsal, and its tables are those of the original cluster";
     } else if (store == Ownership.Store.TABLES && image.remoteLogs().tiers().isRefused()) {
-      return "it does not own its remote store either";
+      return "only the owner of remote.log.storage.url may own it";
     } else if (claim.refusal().equals(RecoveredImage.INTERRUPTED_TAKE_OVER)) {
       return claim.refusal();
     } else if (!now.newest().successor().isEmpty()) {

@@ -20,7 +20,8 @@ final class ProblemReport {
   private ProblemReport() {}
 
   /// @param all whether to print more than a few of each kind
-  static void print(PrintStream out, List<Problem> problems, boolean all, long nowMs) {
+  /// @param options the user's options that name the cluster, which the remedies lack
+  static void print(PrintStream out, List<Problem> problems, boolean all, String options, long nowMs) {
     if (problems.isEmpty()) {
       out.println("All is well.");
     }
@@ -40,12 +41,16 @@ final class ProblemReport {
         out.printf("and %d more of this kind, which --all shows%n", alike.size() - shown);
       }
     }
+    if (!options.isEmpty()
+        && problems.stream().anyMatch(each -> each.remedy().contains("./barnabas "))) {
+      out.println("Add " + options + " to these commands, or they may reach another cluster.");
+    }
   }
 
   /// A problem on one line.
   static String line(Problem problem, long nowMs) {
-    return problem.text()
-        + (problem.kind().isCritical() ? " This is critical." : "")
+    return (problem.kind().isCritical() ? "Critical: " : "")
+        + problem.text()
         + (problem.sinceMs() == Problem.UNKNOWN ? "" : " Since " + since(problem, nowMs) + ".");
   }
 

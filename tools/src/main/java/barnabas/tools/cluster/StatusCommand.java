@@ -59,6 +59,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    String options = connecting.asTyped();
     try (var admin = connecting.admin()) {
       ClusterSnapshot cluster = ClusterSnapshot.of(admin, QuorumSnapshot.of(admin));
       if (cluster.quorum().hasLeader() && HiddenTopics.arePossible(admin)) {
@@ -70,7 +71,7 @@ public final class StatusCommand implements Callable<Integer> {
         printJson(health, disks);
       } else {
         print(health.cluster(), health.standby());
-        ProblemReport.print(terminal.out(), health.problems(), all, System.currentTimeMillis());
+        ProblemReport.print(terminal.out(), health.problems(), all, options, System.currentTimeMillis());
         health.hints().forEach(terminal::println);
       }
       return health.available() ? 0 : ToolFailure.REFUSED;

@@ -1,5 +1,6 @@
 package barnabas.tools.connection;
 
+import barnabas.world.Invariant;
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.MissingTopics;
 import barnabas.admin.connection.ToolLoop;
@@ -110,6 +111,15 @@ public sealed class ConnectionOptions permits ChangeOptions {
     other.bootstrap = servers();
     other.config = path;
     return other;
+  }
+
+  /// The options that name the cluster, as they were typed; empty if the defaults name it.
+  public String asTyped() {
+    Invariant.check(!defaultsApplied, "the options must be read before their defaults apply", this);
+    return ((bootstrap == null ? "" : " -b " + bootstrap)
+            + (config == null ? "" : " " + CONFIG + " " + config)
+            + (profile == null ? "" : " " + PROFILE + " " + profile))
+        .strip();
   }
 
   /// Connects to a broker, or fails quickly.

@@ -48,13 +48,24 @@ class DiagnosisTest {
             .toList();
     var text = new ByteArrayOutputStream();
 
-    ProblemReport.print(new PrintStream(text, true, UTF_8), problems, false, 360_000);
+    ProblemReport.print(new PrintStream(text, true, UTF_8), problems, false, "", 360_000);
 
     assertThat(text.toString(UTF_8).lines())
         .startsWith(
             "warning: t0: why.", "  since: 1970-01-01T00:01:00Z (5 min ago)", "  fix:   Fix.")
         .hasSize(16)
         .endsWith("and 2 more of this kind, which --all shows");
+  }
+
+  @Test
+  void theCommandsOfARemedyGetTheOptionsThatNameTheCluster() {
+    var problem =
+        new Problem(ProblemKind.TABLE_STOPPED, "t", "t", "why", "Run './barnabas tables list'.");
+    var text = new ByteArrayOutputStream();
+
+    ProblemReport.print(new PrintStream(text, true, UTF_8), List.of(problem), false, "-b west:1", 0);
+
+    assertThat(text.toString(UTF_8)).contains("Add -b west:1 to these commands");
   }
 
   @Test

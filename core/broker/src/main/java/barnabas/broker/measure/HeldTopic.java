@@ -241,7 +241,7 @@ record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long i
         topic.name(),
         "%s holds all records of %s-%d beyond their retention"
             .formatted(holder(group), topic.name(), partition.id().partition()),
-        "it has never committed an offset within that partition, and loses the records at the limits of the hold",
+        "it has no committed offset within that partition, and loses the records at the limits of the hold",
         startOrRemove(group));
   }
 

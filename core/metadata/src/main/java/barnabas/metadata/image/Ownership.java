@@ -117,7 +117,7 @@ public record Ownership(
         store.setting,
         "This cluster is not the owner of the store in " + store.setting,
         refusal,
-        "So %s. If this cluster should be the owner, stop any other that uses the store, and run './barnabas cluster take-over'."
+        "If this cluster should be the owner, stop any other that uses the store, and run './barnabas cluster take-over'. Until then, %s."
             .formatted(
                 store == Store.TIERS
                     ? "it uploads and deletes nothing there, and may not find its remote records"

@@ -31,7 +31,7 @@ final class TableProblems {
                   .formatted(
                       topic, Counts.of(table.errors(), "record"), Counts.of(table.rows(), "row")),
               rejected.commonest().text(),
-              "That is the commonest reason; './barnabas tables errors %s' lists all. Correct the producer, or write the table again with other settings. For example, './barnabas tables rewrite %1$s --columns \"NAME TYPE\" --infer' changes the type of a column of plain JSON."
+              "'./barnabas tables errors %s' lists all reasons, of which this is the commonest. Correct the producer, or write the table again with other settings. For example, './barnabas tables rewrite %1$s --columns \"NAME TYPE\" --infer' changes the type of a column of plain JSON."
                   .formatted(topic)));
     }
     if (status.warning() instanceof String warning) {
