@@ -42,6 +42,12 @@ class ConfigDocTest {
       return message.matches("default of \\S+ for (topics|groups)");
     }
 
+    /// The hidden keys that change while a broker runs are state, which only commands write.
+    boolean hasRow() {
+      boolean isState = kind.equals("broker") && !scope.equals("fixed");
+      return !isDefault() && (state.equals("served") || (state.equals("hidden") && !isState));
+    }
+
     String row() {
       return "| `%s` | %s | %s | %s | %s | %s |\n"
           .formatted(name, type, code(usual.equals("-") ? "" : usual), allowed(), reach(), message);
@@ -85,7 +91,7 @@ class ConfigDocTest {
   @Test
   void everyServedKeySaysWhatItDoes() throws IOException {
     assertThat(keys())
-        .filteredOn(key -> key.state.equals("served"))
+        .filteredOn(key -> key.state.matches("served|hidden"))
         .allSatisfy(key -> assertThat(key.message).as(key.name).isNotBlank());
   }
 
@@ -147,7 +153,7 @@ class ConfigDocTest {
 
   private static void rows(StringBuilder page, List<Key> keys, String kind) {
     keys.stream()
-        .filter(key -> key.is(kind, "served") && !key.isDefault())
+        .filter(key -> key.kind.equals(kind) && key.hasRow())
         .forEach(key -> page.append(key.row()));
   }
 
