@@ -28,6 +28,14 @@ public record StoredSlots(SortedMap<Integer, SummaryFile.Slot> byNumber) {
     return new StoredSlots(byNumber);
   }
 
+  /// Whether the log is a small one, whose cell has fewer bytes than these.
+  public boolean hasSmallLogBelow(LogId log, long sizeBytes) {
+    return byNumber.values().stream()
+        .anyMatch(
+            slot ->
+                slot.log().equals(log) && slot.isSmall() && slot.summary().sizeBytes() < sizeBytes);
+  }
+
   public boolean has(LogId log) {
     return byNumber.values().stream().anyMatch(slot -> slot.log().equals(log));
   }

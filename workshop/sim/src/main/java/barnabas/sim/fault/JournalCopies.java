@@ -1,5 +1,6 @@
 package barnabas.sim.fault;
 
+import barnabas.sim.cluster.StoredSlots;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.sim.ports.SimMedium;
@@ -28,11 +29,12 @@ final class JournalCopies {
   static BitSet soleSectors(SimMedium medium, ByteBuffer ring) {
     int size = ring.remaining();
     ByteBuffer twice = ByteBuffer.allocate(2 * size).put(ring.duplicate()).put(ring.duplicate());
+    StoredSlots slots = StoredSlots.of(medium);
     BitSet sectors = new BitSet();
     for (int at = 0; at < size; at += Folder.SECTOR_BYTES) {
       if (twice.getInt(at) == GROUP_MAGIC) {
         int length = Math.clamp(twice.getInt(at + 32), HEADER_BYTES, size);
-        if (hasSoleCopy(medium, twice.slice(at, length))) {
+        if (hasSoleCopy(medium, slots, twice.slice(at, length))) {
           for (int part = 0; part < length; part += Folder.SECTOR_BYTES) {
             sectors.set((at + part) % size / Folder.SECTOR_BYTES);
           }
@@ -57,7 +59,7 @@ final class JournalCopies {
     return Math.clamp(ring.getInt(at + 32), HEADER_BYTES, ring.limit() - at);
   }
 
-  private static boolean hasSoleCopy(SimMedium medium, ByteBuffer group) {
+  private static boolean hasSoleCopy(SimMedium medium, StoredSlots slots, ByteBuffer group) {
     for (int at = HEADER_BYTES; at + HEADER_BYTES <= group.limit(); ) {
       int length = group.getInt(at + 60);
       int stored = group.getInt(at + 40) == 0 ? length : group.getInt(at + 40);
@@ -67,9 +69,10 @@ final class JournalCopies {
       }
       LogId log =
           new LogId(new Uuid(group.getLong(at + 8), group.getLong(at + 16)), group.getInt(at + 56));
+      long end = (long) group.getInt(at + 44) + length;
       if (length > 0
-          && endsBefore(
-              medium, LogFiles.segment(log, base), (long) group.getInt(at + 44) + length)) {
+          && (endsBefore(medium, LogFiles.segment(log, base), end)
+              || slots.hasSmallLogBelow(log, end))) {
         return true;
       }
       at += HEADER_BYTES + Math.ceilDiv(stored, Long.BYTES) * Long.BYTES;
