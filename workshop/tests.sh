@@ -166,6 +166,7 @@ build_and_test() {
   tests=$(cat)
   projects=$(sed 's|/src/test/java/.*||' <<<"$tests" | sort -u)
   if grep -qE "$needs_build" <<<"$projects"; then
+    workshop/needs tests || return
     is_all_built || build_all || return
   else
     step compile maven -q -pl "workshop/queue,$(paste -sd , <<<"$projects")" -am process-test-classes || return
