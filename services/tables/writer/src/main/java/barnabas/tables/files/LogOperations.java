@@ -1,10 +1,5 @@
 package barnabas.tables.files;
 
-import org.apache.iceberg.exceptions.NotFoundException;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.io.UncheckedIOException;
-import java.util.Comparator;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -14,6 +9,7 @@ import barnabas.tables.catalog.MetadataChecksum;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.apache.iceberg.CatalogUtil;
@@ -27,6 +23,8 @@ import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.io.LocationProvider;
 import org.apache.iceberg.util.JsonUtil;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A table in the built-in catalog. Owned by one thread.
 final class LogOperations implements TableOperations {
@@ -48,7 +46,7 @@ final class LogOperations implements TableOperations {
   @Override
   public @Nullable TableMetadata current() {
     if (current == null && !entry.location().isEmpty()) {
-      current = WarehouseIo.call(() -> read(entry.location()));
+      current = WarehouseIo.call(() -> parse(entry.location(), bytes(entry.location())));
     }
     return current;
   }
@@ -114,10 +112,11 @@ final class LogOperations implements TableOperations {
             .filter(each -> version(each) > version)
             .sorted(Comparator.comparingLong(LogOperations::version).reversed())
             .toList()) {
+      byte[] json = WarehouseIo.call(() -> bytes(folder + name));
       try {
-        return read(folder + name);
-      } catch (IOException | UncheckedIOException | NotFoundException e) {
-        LOG.warn("skipping the unreadable metadata file {}{}: {}", folder, name, e.toString());
+        return parse(folder + name, json);
+      } catch (IOException damaged) {
+        LOG.warn("skipping a later metadata file: {}", damaged.getMessage());
       }
     }
     return null;
@@ -130,12 +129,16 @@ final class LogOperations implements TableOperations {
         : -1;
   }
 
-  private TableMetadata read(String file) throws IOException {
+  private byte[] bytes(String file) throws IOException {
     try (var in = io.newInputFile(file).newStream()) {
-      byte[] json = in.readAllBytes();
-      new MetadataChecksum().add(json).verify(file);
-      return TableMetadataParser.fromJson(file, new String(json, UTF_8));
+      return in.readAllBytes();
     }
+  }
+
+  /// @throws IOException if the bytes don't match the checksum in the file's name
+  private static TableMetadata parse(String file, byte[] json) throws IOException {
+    new MetadataChecksum().add(json).verify(file);
+    return TableMetadataParser.fromJson(file, new String(json, UTF_8));
   }
 
   /// An engine that reads a table by its folder fails on any such file there.

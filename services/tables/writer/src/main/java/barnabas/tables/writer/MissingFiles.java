@@ -98,8 +98,8 @@ final class MissingFiles {
     String token = "files-%08x".formatted(version.hashCode());
     if (!config.resumeToken().equals(token)) {
       throw new Blocked(
-          "%s; the table continues if that file is put back; resuming writes the table again from the topic, in a new folder, %s"
-              .formatted(missing, loss),
+          "%s; the table continues if that file is put back; resuming writes the table again from the topic, in a new folder, %s; the old folder %s stays, and after a take-over it may have the only copy of later rows"
+              .formatted(missing, loss, version.replaceFirst("/metadata/[^/]*$", "")),
           token);
     }
     if (config.isFinalized()) {

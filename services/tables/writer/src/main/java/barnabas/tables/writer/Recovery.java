@@ -1,12 +1,14 @@
 package barnabas.tables.writer;
 
 import static java.util.stream.Collectors.joining;
-import java.util.stream.IntStream;
+
 import barnabas.admin.text.ToolFailure;
+import barnabas.client.TopicPartition;
 import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.WriterOptions;
 import barnabas.tables.files.Cleanup;
 import barnabas.tables.files.PinnedTable;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +62,8 @@ final class Recovery {
     }
   }
 
-  private void resume(TableConfig config, TopicBounds bounds, PinnedTable table, BooleanSupplier hasTime) {
+  private void resume(
+      TableConfig config, TopicBounds bounds, PinnedTable table, BooleanSupplier hasTime) {
     PinnedTable errors =
         context.catalog().load(context.names().errors(config.topic()), config.topic());
     List<PinnedTable> both = errors == null ? List.of(table) : List.of(table, errors);
@@ -70,7 +73,7 @@ final class Recovery {
           new Blocked(
               "the cluster was recovered, or has taken over the warehouse, or the folder barnabas-owner there was emptied, so its catalog may be outdated; after a resume, the files that only a newer catalog had are deleted"
                   + differences(config, table, errors, hasTime)
-                  + laterRows(bounds, both),
+                  + laterRows(config.topic(), bounds, both),
               token);
       throw block;
     }
@@ -80,30 +83,44 @@ final class Recovery {
     note(config, table);
   }
 
-  /// Names the rows that a resume gives up. Offsets that the topic has may be of other records by
-  /// now, so the advice does not depend on the count.
-  private static String laterRows(TopicBounds bounds, List<PinnedTable> both) {
+  /// Names the rows that a resume gives up.
+  private static String laterRows(String topic, TopicBounds bounds, List<PinnedTable> both) {
     PinnedTable table = both.getFirst();
-    if (!(table.laterState() instanceof PinnedTable.LaterState later)) {
+    if (!(table.laterState() instanceof PinnedTable.LaterState later)
+        || later.position().equals(table.lastPosition())) {
       return "";
     }
-    List<Long> reached = Position.parse(later.position()).offsets();
-    long more = countBeyond(reached, Position.parse(table.position()).offsets());
-    return more == 0
-        ? ""
-        : "; the warehouse has a later state of the table, %s, with the rows of %d more offsets; %d of those are beyond the topic's end. A resume writes only the topic's records again, so to keep the other rows, first copy %s"
-            .formatted(
-                later.file(),
-                more,
-                Math.min(more, countBeyond(reached, bounds.endOffsets())),
-                both.stream().map(each -> each.table().location()).collect(joining(" and ")));
+    return "; the warehouse has a later state of the table, %s%s. A resume writes only the topic's records again, so to keep the other rows, first copy %s"
+        .formatted(
+            later.file(),
+            counts(topic, Position.parse(table.position()), later.position(), bounds),
+            both.stream().map(each -> each.table().location()).collect(joining(" and ")));
   }
 
-  /// Both lists are by partition.
-  private static long countBeyond(List<Long> offsets, List<Long> limits) {
-    return IntStream.range(0, offsets.size())
-        .mapToLong(at -> Math.max(0, offsets.get(at) - (at < limits.size() ? limits.get(at) : 0)))
-        .sum();
+  /// The topic may have other records at an offset by now, so its loss is a minimum. Empty if the
+  /// later position is of a later release or of another topic.
+  private static String counts(
+      String topic, Position own, String laterPosition, TopicBounds bounds) {
+    Position later;
+    try {
+      later = Position.parse(laterPosition);
+    } catch (ToolFailure | UncheckedIOException _) {
+      return "";
+    }
+    if (!own.topicId().isEmpty() && !own.topicId().equals(later.topicId())) {
+      return "";
+    }
+    long more = 0;
+    long lacking = 0;
+    for (int partition = 0; partition < later.offsets().size(); partition++) {
+      long from = partition < own.offsets().size() ? own.offsets().get(partition) : 0;
+      long to = later.offsets().get(partition);
+      more += Math.max(0, to - from);
+      lacking +=
+          Math.max(0, to - Math.max(from, bounds.endOrMax(new TopicPartition(topic, partition))));
+    }
+    return ", with the rows of %d more offsets, of which the topic lacks at least %d"
+        .formatted(more, lacking);
   }
 
   /// A disk from an earlier time gives the same leader epochs to other records, so no fetch notices

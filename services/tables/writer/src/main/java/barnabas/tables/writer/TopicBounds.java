@@ -51,23 +51,21 @@ record TopicBounds(
     return count;
   }
 
+  /// A partition's end: 0 if the topic lacks the partition, and the largest offset if it is
+  /// offline.
+  long endOrMax(TopicPartition partition) {
+    return ends.getOrDefault(
+        partition, partition.partition() < partitionCount() ? Long.MAX_VALUE : 0);
+  }
+
   int partitionCount() {
     return epochs.size();
   }
 
   /// By partition; 0 for one that is offline.
   List<Long> startOffsets() {
-    return byPartition(starts);
-  }
-
-  /// By partition; 0 for one that is offline.
-  List<Long> endOffsets() {
-    return byPartition(ends);
-  }
-
-  private List<Long> byPartition(Map<TopicPartition, Long> offsets) {
     var all = new long[partitionCount()];
-    offsets.forEach((partition, offset) -> all[partition.partition()] = offset);
+    starts.forEach((partition, offset) -> all[partition.partition()] = offset);
     return Arrays.stream(all).boxed().toList();
   }
 }

@@ -1,16 +1,16 @@
 package barnabas.tables.writer;
 
-import barnabas.tables.catalog.MetadataChecksum;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.tables.catalog.CatalogLog;
+import barnabas.tables.catalog.MetadataChecksum;
 import barnabas.tables.catalog.WriterOptions;
 import barnabas.tables.files.Deletions;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.iceberg.Table;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,7 +37,7 @@ class TakeOverTest {
 
     takeOver(topic, older);
 
-    topic.resume("writes the table again");
+    topic.resume("the old folder %s stays".formatted(older.split("/metadata/", -1)[0]));
     assertThat(topic.rows()).hasSize(13);
   }
 
@@ -100,7 +100,7 @@ class TakeOverTest {
     takeOver(topic, older);
 
     topic.resume(
-        "a later state of the table, %s, with the rows of 7 more offsets; 5 of those are beyond the topic's end. A resume writes only the topic's records again, so to keep the other rows, first copy %s"
+        "a later state of the table, %s, with the rows of 7 more offsets, of which the topic lacks at least 5. A resume writes only the topic's records again, so to keep the other rows, first copy %s"
             .formatted(later, table.table().location()));
     assertThat(topic.rows()).hasSize(3);
   }
