@@ -1,6 +1,5 @@
 package barnabas.tools.standby;
 
-import java.nio.file.Files;
 import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
@@ -9,6 +8,7 @@ import barnabas.tools.transfer.TopicDefinition;
 import barnabas.tools.transfer.TopicSelection;
 import barnabas.wire.TakeStandbyPointResponse;
 import barnabas.wire.TakeStandbyPointResponse.PointPartition;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -42,7 +42,7 @@ record Rejoin(Site site, Site source, String sourceAddress) {
     return compare(followed(check()), false);
   }
 
-  /// Refuses a folder that [#run] would fail on after it has closed the cluster. A closed cluster's
+  /// Refuses a folder that [#run] might fail on after it has closed the cluster. A closed cluster's
   /// files may be those of an interrupted run, which [UnsentRecords#save] compares.
   void requireUsable(Path folder) {
     UnsentRecords.requireWritable(folder);

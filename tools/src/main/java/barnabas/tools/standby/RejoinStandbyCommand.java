@@ -61,7 +61,9 @@ final class RejoinStandbyCommand implements Callable<Integer> {
         throw new ToolFailure(
             "this cluster was promoted from %s, and so is the newer primary; swap -b and --from, or give --undo-promotion"
                 .formatted(from.address));
-      } else if (!execute) {
+      }
+      rejoin.requireUsable(folder);
+      if (!execute) {
         List<TopicDivergence> diverged =
             rejoin.plan().stream().filter(TopicDivergence::hasDiverged).toList();
         var markers = new SourceMarkers(source.endpoint(), notes, diverged);
@@ -69,7 +71,6 @@ final class RejoinStandbyCommand implements Callable<Integer> {
         terminal.println("nothing was changed; add --execute to make this cluster a standby");
         return 0;
       }
-      rejoin.requireUsable(folder);
       try {
         rejoin.run(folder).forEach(this::print);
       } catch (ToolFailure failure) {

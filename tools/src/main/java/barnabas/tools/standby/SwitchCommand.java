@@ -58,6 +58,7 @@ final class SwitchCommand implements Callable<Integer> {
             "%s is the primary already, so nothing was changed; to make %s the primary, swap --from and -b"
                 .formatted(winner, loser),
             Map.of("primary", winner, "standby", loser));
+        terminal.println(nextSteps(winner, loser));
         return 0;
       }
       List<String> unselected = cancel ? List.of() : switchover.unselectedTopics();
@@ -80,12 +81,14 @@ final class SwitchCommand implements Callable<Integer> {
               .formatted(winner, loser),
           Map.of("primary", winner, "standby", loser));
       terminal.println(
-          execute
-              ? "the clients need the primary's address; keep this running: ./barnabas standby follow --from %s -b %s"
-                  .formatted(winner, loser)
-              : "nothing was changed; add --execute to do it");
+          execute ? nextSteps(winner, loser) : "nothing was changed; add --execute to do it");
       return 0;
     }
+  }
+
+  private static String nextSteps(String primary, String standby) {
+    return "the clients need the primary's address; keep this running: ./barnabas standby follow --from %s -b %s"
+        .formatted(primary, standby);
   }
 
   private void warn(List<String> running, String trouble) {

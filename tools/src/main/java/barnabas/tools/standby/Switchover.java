@@ -58,7 +58,10 @@ record Switchover(Site primary, Site standby, String standbyAddress, KeptGroups 
     StandbyState from = primary.state();
     StandbyState to = standby.state();
     Pairing.requireDistinct(from, to);
-    if (!Pairing.follows(to, from) || to.role() == Role.CLOSING || to.role() == Role.CLOSED) {
+    if (!Pairing.follows(to, from)
+        || to.role() == Role.CLOSING
+        || to.role() == Role.CLOSED
+        || from.role() == Role.SWITCHING) {
       throw new ToolFailure("-b must name the standby of the cluster that --from names");
     } else if (from.isPrimary() && (to.isPrimary() || to.role() == Role.PROMOTING)) {
       throw new ToolFailure(PROMOTED_EARLY);

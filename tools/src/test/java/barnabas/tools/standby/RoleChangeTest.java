@@ -113,7 +113,11 @@ class RoleChangeTest extends StandbyFixture {
     assertThat(standby(west, "switch --execute").out()).doesNotContain("already");
 
     assertThat(standby(west, "switch --execute").out())
-        .contains("is the primary already", "nothing was changed", "swap --from and -b");
+        .contains(
+            "is the primary already",
+            "nothing was changed",
+            "swap --from and -b",
+            "standby follow");
     assertThat(standby(west, "switch --cancel --execute").refused())
         .contains("no switch is under way");
   }
