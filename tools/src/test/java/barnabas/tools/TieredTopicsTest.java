@@ -114,7 +114,7 @@ class TieredTopicsTest {
     assertThat(queue.err()).contains("waiting has records in damaged-0");
     assertThat(checks)
         .containsPattern(
-            "warning +damaged-0 can't be read from remote storage: offsets \\d+ to \\d+ ")
+            "warning +Critical: damaged-0 can't be read from remote storage: offsets \\d+ to \\d+ ")
         .contains(object.getFileName().toString(), "Put the object back");
     assertThat(consuming.join().done()).isEqualTo(VALUES);
     assertThat(consuming.join().err()).containsOnlyOnce("still trying");

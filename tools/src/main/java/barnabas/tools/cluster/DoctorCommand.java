@@ -71,6 +71,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    String options = connecting.asTyped();
     try (var admin = connecting.admin()) {
       ClusterSnapshot cluster = ClusterSnapshot.of(admin, QuorumSnapshot.of(admin));
       ClusterHealth health =
@@ -108,6 +109,10 @@ public final class DoctorCommand implements Callable<Integer> {
       Map<String, String> measured =
           json ? Map.of() : diagnosis.measurements(cluster.partitions().size());
       table(warnings, health, passed, measured).print(terminal.out(), json);
+      if (!json) {
+        ProblemReport.remind(
+            terminal.out(), options, warnings.values().stream().flatMap(List::stream));
+      }
       if (bundle instanceof Path file) {
         warnings.put(
             "health",

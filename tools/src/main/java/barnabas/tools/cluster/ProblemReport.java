@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Prints the problems of a cluster's health.
 final class ProblemReport {
@@ -20,8 +21,7 @@ final class ProblemReport {
   private ProblemReport() {}
 
   /// @param all whether to print more than a few of each kind
-  /// @param options the user's options that name the cluster, which the remedies lack
-  static void print(PrintStream out, List<Problem> problems, boolean all, String options, long nowMs) {
+  static void print(PrintStream out, List<Problem> problems, boolean all, long nowMs) {
     if (problems.isEmpty()) {
       out.println("All is well.");
     }
@@ -41,8 +41,12 @@ final class ProblemReport {
         out.printf("and %d more of this kind, which --all shows%n", alike.size() - shown);
       }
     }
-    if (!options.isEmpty()
-        && problems.stream().anyMatch(each -> each.remedy().contains("./barnabas "))) {
+  }
+
+  /// The commands in advice lack the options that name the cluster, so a pasted one would reach the
+  /// default address.
+  static void remind(PrintStream out, String options, Stream<String> advice) {
+    if (!options.isEmpty() && advice.anyMatch(each -> each.contains("./barnabas "))) {
       out.println("Add " + options + " to these commands, or they may reach another cluster.");
     }
   }

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -71,8 +72,13 @@ public final class StatusCommand implements Callable<Integer> {
         printJson(health, disks);
       } else {
         print(health.cluster(), health.standby());
-        ProblemReport.print(terminal.out(), health.problems(), all, options, System.currentTimeMillis());
+        ProblemReport.print(terminal.out(), health.problems(), all, System.currentTimeMillis());
         health.hints().forEach(terminal::println);
+        ProblemReport.remind(
+            terminal.out(),
+            options,
+            Stream.concat(
+                health.problems().stream().map(Problem::remedy), health.hints().stream()));
       }
       return health.available() ? 0 : ToolFailure.REFUSED;
     }

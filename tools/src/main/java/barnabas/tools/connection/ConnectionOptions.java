@@ -1,6 +1,5 @@
 package barnabas.tools.connection;
 
-import barnabas.world.Invariant;
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.MissingTopics;
 import barnabas.admin.connection.ToolLoop;
@@ -12,6 +11,7 @@ import barnabas.client.Reply;
 import barnabas.client.Topology;
 import barnabas.world.Disconnect;
 import barnabas.world.InvalidSetting;
+import barnabas.world.Invariant;
 import barnabas.world.Network;
 import java.nio.file.Path;
 import java.util.ArrayList;

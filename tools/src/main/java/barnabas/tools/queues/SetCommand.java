@@ -1,7 +1,7 @@
 package barnabas.tools.queues;
 
 import static java.util.stream.Collectors.joining;
-import java.util.Arrays;
+
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.queues.QueueSettings;
@@ -14,6 +14,7 @@ import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.output.Terminal;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

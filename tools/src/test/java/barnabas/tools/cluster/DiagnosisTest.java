@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DiagnosisTest {
@@ -48,7 +49,7 @@ class DiagnosisTest {
             .toList();
     var text = new ByteArrayOutputStream();
 
-    ProblemReport.print(new PrintStream(text, true, UTF_8), problems, false, "", 360_000);
+    ProblemReport.print(new PrintStream(text, true, UTF_8), problems, false, 360_000);
 
     assertThat(text.toString(UTF_8).lines())
         .startsWith(
@@ -59,13 +60,17 @@ class DiagnosisTest {
 
   @Test
   void theCommandsOfARemedyGetTheOptionsThatNameTheCluster() {
-    var problem =
-        new Problem(ProblemKind.TABLE_STOPPED, "t", "t", "why", "Run './barnabas tables list'.");
     var text = new ByteArrayOutputStream();
+    var out = new PrintStream(text, true, UTF_8);
 
-    ProblemReport.print(new PrintStream(text, true, UTF_8), List.of(problem), false, "-b west:1", 0);
+    ProblemReport.remind(out, "", Stream.of("Run './barnabas tables list'."));
+    ProblemReport.remind(out, "-b east:1", Stream.of("Free some space."));
+    ProblemReport.remind(out, "-b west:1", Stream.of("Run './barnabas tables list'."));
 
-    assertThat(text.toString(UTF_8)).contains("Add -b west:1 to these commands");
+    assertThat(text.toString(UTF_8).lines())
+        .singleElement()
+        .asString()
+        .startsWith("Add -b west:1 to");
   }
 
   @Test

@@ -76,7 +76,7 @@ final class HealthTest {
               "table_stopped", "NOTYPE",
               "table_rejecting", PRIVATE_TEXT,
               "query_failed", "doomed",
-              "hold_without_offset", "never committed",
+              "hold_without_offset", "no committed offset",
               "backup_overdue", "no backup",
               "certificate_expiring", "its validity ends"));
       Path bundle = folder.resolve("bundle.json");

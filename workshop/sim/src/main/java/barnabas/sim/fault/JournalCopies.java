@@ -1,8 +1,8 @@
 package barnabas.sim.fault;
 
-import barnabas.sim.cluster.StoredSlots;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.sim.cluster.StoredSlots;
 import barnabas.sim.ports.SimMedium;
 import barnabas.wire.Uuid;
 import barnabas.world.Folder;
