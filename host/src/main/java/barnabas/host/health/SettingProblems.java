@@ -1,8 +1,10 @@
 package barnabas.host.health;
 
+import barnabas.admin.text.Counts;
 import barnabas.admin.text.Durations;
 import barnabas.host.config.ListenerSetting;
 import barnabas.host.config.ServerSettings;
+import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
@@ -17,7 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the problems that a node's settings and the metadata show: certificates that expire,
-/// overdue backups, and a missing remote store. Immutable.
+/// overdue backups, unfinished imports, and a missing remote store. Immutable.
 public record SettingProblems(ServerSettings settings, Configs configs) {
   private static final long CERTIFICATE_WARNING_MS = Duration.ofDays(14).toMillis();
 
@@ -47,6 +49,9 @@ public record SettingProblems(ServerSettings settings, Configs configs) {
     }
     if (ofStore(image) instanceof Problem missing) {
       found.add(missing);
+    }
+    if (ofImports(image) instanceof Problem unfinished) {
+      found.add(unfinished);
     }
     return found;
   }
@@ -87,6 +92,22 @@ public record SettingProblems(ServerSettings settings, Configs configs) {
                         .formatted(Durations.format((nowMs - lastMs) / 1_000.0))),
         "Run './barnabas backup DESTINATION', and check the job that should have run it.",
         lastMs < 0 ? Problem.UNKNOWN : lastMs + ageMsMax);
+  }
+
+  /// It names no topic, since not everybody who sees it may describe them.
+  private static @Nullable Problem ofImports(ClusterImage image) {
+    long count =
+        image.configs().values().stream()
+            .filter(own -> !own.getOrDefault(TopicSettings.IMPORT_SOURCE, "").isBlank())
+            .count();
+    return count == 0
+        ? null
+        : new Problem(
+            ProblemKind.IMPORT_UNFINISHED,
+            "cluster",
+            "Producers are refused in " + Counts.of(count, "topic"),
+            "an import, a restore or a rebuild is running, or was interrupted",
+            "'./barnabas doctor' names the topics. Run an interrupted command again. './barnabas import finish' ends an import.");
   }
 
   private @Nullable Problem ofStore(ClusterImage image) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -89,6 +90,40 @@ final class HealthTest {
       cli.run("configs delete --topic held retention.holds");
       cli.run("backup " + folder.resolve("backups"));
       expectEverywhere(Map.of("certificate_expiring", "its validity ends"));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void anUnreadableStoreAndAnUnfinishedImportAreInEveryView() throws Exception {
+    Path store = folder.resolve("store");
+    String settings =
+        """
+        remote.log.storage.url=%s
+        remote.log.state.interval.ms=0
+        remote.log.manager.task.interval.ms=200
+        log.retention.check.interval.ms=200
+        log.initial.task.delay.ms=0
+        """
+            .formatted(store);
+    try (Broker broker = start(List.of(), settings)) {
+      cli = Cli.of(broker);
+      cli.run(
+          "topics create old --config remote.storage.enable=true --config local.retention.ms=1");
+      cli.runWithInput("1\n", "produce old");
+      Scenarios.await(
+          "a record that is only in the store",
+          () -> cli.run("topics describe old --json").matches("(?s).*\"onlyRemote\": *[1-9].*"));
+      cli.run("topics create begun --config import.source=other/id");
+      Files.move(store, folder.resolve("unmounted"));
+      var consumed = CompletableFuture.supplyAsync(() -> cli.run("consume old"));
+
+      expectEverywhere(Map.of("store_unreadable", "store.id", "import_unfinished", "interrupted"));
+
+      Files.move(folder.resolve("unmounted"), store);
+      cli.run("topics delete begun");
+      assertThat(consumed.join()).contains("1");
+      Scenarios.await("no problem", () -> cli.json("cluster").get("problems").isEmpty());
     }
   }
 
