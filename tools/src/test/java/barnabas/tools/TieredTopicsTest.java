@@ -64,7 +64,7 @@ class TieredTopicsTest {
     run(source, "backup --topics old " + backups).done();
 
     try (var plain = new Broker(folder.resolve("plain"))) {
-      assertThat(run(plain, "restore " + backups).err()).contains("not copied: tiered storage");
+      assertThat(run(plain, "restore " + backups).err()).contains("are not tiered here");
       assertThat(run(plain, "consume old").done()).isEqualTo(VALUES);
       assertThat(run(plain, "topics describe old").out()).doesNotContain("local.retention");
     }

@@ -86,7 +86,8 @@ public final class RebuildCommand implements Callable<Integer> {
       throw new ToolFailure("objects are damaged; put them back, or add --skip-damaged");
     }
     var notes = new Notes(terminal, "rebuild");
-    try (Endpoint target = Endpoint.patient(connecting, notes::add)) {
+    try (Endpoint target = Endpoint.patient(connecting, notes::add);
+        var _ = notes.onInterruption()) {
       var run =
           new RebuildRun(
               store, target, plan, new TargetTopics(target, notes, replicationFactor), notes);

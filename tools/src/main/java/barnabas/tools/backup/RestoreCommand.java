@@ -112,7 +112,8 @@ public final class RestoreCommand implements Callable<Integer> {
     TargetTopics.requireValid(configs);
     var notes = new Notes(terminal, "restore");
     try (Repository repository = place.open(false);
-        Endpoint target = Endpoint.patient(connecting, notes::add)) {
+        Endpoint target = Endpoint.patient(connecting, notes::add);
+        var _ = notes.onInterruption()) {
       Manifest manifest = repository.manifest(id == null ? choose(repository, untilMs) : id);
       var point =
           new RestorePoint(Math.min(untilMs, manifest.timeMs()), untilMs < manifest.timeMs());

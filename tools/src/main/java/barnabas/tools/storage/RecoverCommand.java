@@ -2,6 +2,7 @@ package barnabas.tools.storage;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.QuorumRecovery;
+import barnabas.process.text.LauncherName;
 import barnabas.quorum.Survivor;
 import barnabas.quorum.raft.Voter;
 import barnabas.sockets.HostRandomness;
@@ -104,7 +105,9 @@ public final class RecoverCommand implements Runnable {
     terminal.println("recovered: this node is the only voter");
     terminal
         .out()
-        .print(rehearsal.wanted ? NEXT.replace("DIRECTORY", "DIRECTORY... --rehearsal") : NEXT);
+        .print(
+            LauncherName.in(
+                rehearsal.wanted ? NEXT.replace("DIRECTORY", "DIRECTORY... --rehearsal") : NEXT));
   }
 
   /// The recovered node would fence a quorum that still runs.

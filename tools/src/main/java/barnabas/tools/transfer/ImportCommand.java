@@ -64,7 +64,8 @@ public final class ImportCommand implements Callable<Integer> {
       }
       DryRun.noteUsers(context);
       DefaultAccess.compare(context.source(), context.target(), context.notes());
-      try (var run = new ImportRun(context)) {
+      try (var run = new ImportRun(context);
+          var _ = context.notes().onInterruption()) {
         if (once) {
           run.catchUp();
           terminal.println(run.status());

@@ -1,5 +1,6 @@
 package barnabas.tools.transfer;
 
+import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
 import java.util.Collection;
 import java.util.Set;
@@ -21,6 +22,14 @@ public final class Notes {
     if (printed.add(line)) {
       terminal.message(command + ": " + line);
     }
+  }
+
+  /// While the result is open, Ctrl-C says what a command that fills topics leaves behind.
+  public ShutdownHook onInterruption() {
+    return new ShutdownHook(
+        () ->
+            add(
+                "interrupted; unfinished topics refuse producers. To go on, run the same command again"));
   }
 
   /// The first names, and how many more there are.

@@ -266,7 +266,9 @@ public final class TargetTopics {
     configs.putAll(source.configs());
     configs.putAll(correctedLimits(source));
     if (whyNotTiered(source.name()) instanceof String reason) {
-      notes.add("not copied: tiered storage, so the disks here must hold all records; " + reason);
+      notes.add(
+          "tiered topics are copied in full, but are not tiered here, so the disks must hold all their records; "
+              + reason);
       configs.keySet().removeIf(TargetTopics::isOfTiering);
     }
     return supported(configs);

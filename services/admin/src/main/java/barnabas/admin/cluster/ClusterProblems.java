@@ -153,7 +153,7 @@ public final class ClusterProblems {
           ProblemKind.LEADERS_NOT_PREFERRED,
           WHOLE,
           counted(moved) + " could go back to the preferred leader",
-          "another replica has led since a failure or a restart",
+          "another replica has led since a failure, a restart or a reassignment",
           "Run './barnabas cluster elect'.");
     }
   }
