@@ -104,9 +104,6 @@ record Services(
   @Override
   public List<Problem> problems(ClusterImage image) {
     List<Problem> found = ofSettings.find(image, warnings(), System.currentTimeMillis());
-    if (remote != null) {
-      remote.problem().ifPresent(found::add);
-    }
     all().forEach(each -> found.addAll(each.problems(ofSettings.settings().nodeId())));
     return found;
   }

@@ -79,6 +79,7 @@ public enum ProblemKind {
   public boolean isOfTopic() {
     return switch (this) {
       case REPLICA_UNREADABLE,
+          STORE_UNREADABLE,
           REMOTE_OBJECT_DAMAGED,
           UPLOADS_DELAYED,
           GROUP_LOST_RECORDS,

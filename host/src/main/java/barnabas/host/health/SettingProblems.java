@@ -107,7 +107,7 @@ public record SettingProblems(ServerSettings settings, Configs configs) {
             "cluster",
             "Producers are refused in " + Counts.of(count, "topic"),
             "an import, a restore or a rebuild is running, or was interrupted",
-            "'./barnabas doctor' names the topics. Run an interrupted command again. './barnabas import finish' ends an import.");
+            "'./barnabas doctor' names the topics. Run an interrupted command again. './barnabas import finish --from SOURCE' ends an import.");
   }
 
   private @Nullable Problem ofStore(ClusterImage image) {

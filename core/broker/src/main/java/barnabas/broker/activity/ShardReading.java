@@ -17,8 +17,10 @@ import barnabas.wire.Problem;
 import barnabas.wire.ProblemKind;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,9 @@ final class ShardReading {
   final List<Problem> problems;
   final List<UnreadableReplica> unreadable;
   Map<Uuid, RemoteRequests> remoteRequests = Map.of();
+
+  /// Each gets one problem, however many of its partitions fail.
+  private final Set<String> unreadableTopics = new HashSet<>();
 
   private ShardReading(Shard shard, ProduceSampler sampler, int connections) {
     this.samples = sampler.read();
@@ -101,6 +106,11 @@ final class ShardReading {
     if (tier != null) {
       addProblem(partition, tier.row(), true, tier.damage());
       addProblem(partition, tier.row(), false, tier.delay());
+      if (tier.readFailure() instanceof String cause
+          && unreadableTopics.size() < ActivityView.PAGE_ROWS
+          && unreadableTopics.add(partition.topic())) {
+        problems.add(storeUnreadable(partition, cause));
+      }
     }
     if (scope == SampleScope.IDLE) {
       return;
@@ -118,6 +128,16 @@ final class ShardReading {
               counts,
               tier == null ? null : tier.row()));
     }
+  }
+
+  private static Problem storeUnreadable(Partition partition, String cause) {
+    return new Problem(
+        ProblemKind.STORE_UNREADABLE,
+        partition.topic(),
+        "The downloads of %s-%d from remote storage keep failing"
+            .formatted(partition.topic(), partition.id().partition()),
+        cause,
+        "Consumers wait at the records that are only there. './barnabas doctor' tests the store.");
   }
 
   private void addProblem(

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param delay why the store falls behind, so that the local disk fills; null if it does not
 /// @param damage the offsets and the object that readers have found missing or damaged
-public record TierMetrics(TierRow row, @Nullable String delay, @Nullable String damage) {
+/// @param readFailure why a consumer's downloads keep failing otherwise
+public record TierMetrics(
+    TierRow row, @Nullable String delay, @Nullable String damage, @Nullable String readFailure) {
   private static final long OVERDUE_MS = 300_000;
 
   /// A backlog of this many objects shows that uploads are slower than producers.
@@ -38,7 +40,8 @@ public record TierMetrics(TierRow row, @Nullable String delay, @Nullable String 
             status.endOffset(),
             status.pendingBytes(),
             Math.max(status.overdueMs(), blockedMs));
-    return new TierMetrics(row, delay(partition, status, blockedMs), status.damage());
+    return new TierMetrics(
+        row, delay(partition, status, blockedMs), status.damage(), status.readFailure());
   }
 
   /// The age of the open transaction that holds back at least a full object; else 0.

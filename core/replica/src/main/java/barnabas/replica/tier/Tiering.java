@@ -196,6 +196,7 @@ public final class Tiering {
     Tiers tiers = Tiers.of(replica, log);
     String problem =
         jobs.problem(replica) instanceof String failure ? failure : ending.problem(replica, tiers);
+    RemoteReader reader = readers.get(replica);
     return new TierStatus(
         tiers.pointer().manifest().bytes(),
         tiers.pendingOffset(),
@@ -204,7 +205,8 @@ public final class Tiering {
             : 0,
         jobs.overdueMs(replica),
         problem != null ? problem : sweeper.problem(replica),
-        readers.get(replica) instanceof RemoteReader reader ? reader.damage() : null);
+        reader == null ? null : reader.damage(),
+        reader == null ? null : reader.lastingFailure());
   }
 
   private void search(

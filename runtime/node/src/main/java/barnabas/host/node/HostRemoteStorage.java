@@ -11,7 +11,6 @@ import barnabas.metadata.image.Configs;
 import barnabas.objects.StoreCheck;
 import barnabas.objects.TierStore;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.Problem;
 import barnabas.world.Disk;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
@@ -20,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -46,14 +44,12 @@ public final class HostRemoteStorage implements RemoteStorage {
   private final Loop quorumLoop;
   private final int brokerId;
   private final TierStore store;
-  private final RemoteReadFailures readFailures;
   private @Nullable CompletableFuture<StoreCheck> check;
 
   public HostRemoteStorage(ServerSettings settings, Loop quorumLoop) {
     this.quorumLoop = quorumLoop;
     this.store = new TierStore(Objects.requireNonNull(settings.store()), this::refusal);
     this.brokerId = settings.nodeId();
-    this.readFailures = new RemoteReadFailures(brokerId);
   }
 
   /// Subscribes to a node's config changes. Call before the node starts.
@@ -72,11 +68,6 @@ public final class HostRemoteStorage implements RemoteStorage {
           case OWNER -> owners;
         };
     threads.execute(() -> owner.post(attempt(pool, task, outcome)));
-  }
-
-  /// Empty unless reads keep failing.
-  public Optional<Problem> problem() {
-    return readFailures.problem(System.nanoTime());
   }
 
   /// Tests the store. Concurrent callers share one test.
@@ -111,34 +102,18 @@ public final class HostRemoteStorage implements RemoteStorage {
       T value =
           IoBudget.with(
               pool == Pool.LATE_COPIER ? Disk.Priority.FLUSH : Disk.Priority.BACKGROUND,
-              () -> pool == Pool.READER ? read(task) : store.run(task));
+              () -> pool == Pool.READER ? store.read(task) : store.run(task));
       return () -> outcome.done(value);
+    } catch (AccessDeniedException e) {
+      return () -> outcome.failed(new IOException(e.getFile() + ": permission denied", e));
     } catch (IOException e) {
-      return () -> outcome.failed(explained(e));
+      return () -> outcome.failed(e);
     } catch (RuntimeException | Error e) {
       if (!copiers.isShutdown()) {
         LOG.error("unexpected error in a task of remote storage; this is a bug", e);
       }
       return () -> outcome.failed(new IOException("unexpected error: " + e, e));
     }
-  }
-
-  private <T> T read(Task<T> task) throws IOException {
-    try {
-      T value = store.read(task);
-      readFailures.succeeded();
-      return value;
-    } catch (IOException e) {
-      readFailures.failed(explained(e), System.nanoTime());
-      throw e;
-    }
-  }
-
-  /// The message of a denial is only the file's name.
-  private static IOException explained(IOException e) {
-    return e instanceof AccessDeniedException denied
-        ? new IOException(denied.getFile() + ": permission denied", e)
-        : e;
   }
 
   /// See [TierStore.Cluster].
