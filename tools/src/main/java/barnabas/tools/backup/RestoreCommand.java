@@ -112,8 +112,7 @@ public final class RestoreCommand implements Callable<Integer> {
     TargetTopics.requireValid(configs);
     var notes = new Notes(terminal, "restore");
     try (Repository repository = place.open(false);
-        Endpoint target = Endpoint.patient(connecting, notes::add);
-        var _ = notes.onInterruption()) {
+        Endpoint target = Endpoint.patient(connecting, notes::add)) {
       Manifest manifest = repository.manifest(id == null ? choose(repository, untilMs) : id);
       var point =
           new RestorePoint(Math.min(untilMs, manifest.timeMs()), untilMs < manifest.timeMs());
@@ -154,8 +153,13 @@ public final class RestoreCommand implements Callable<Integer> {
       if (!wanted.containsKey(TargetTopics.SCHEMAS)) {
         beginSchemas(schemas, manifest, repository, notes);
       }
-      terminal.println(
-          dryRun ? "nothing was changed" : restore(run, existing, schemas, hasSettings));
+      if (dryRun) {
+        terminal.println("nothing was changed");
+        return 0;
+      }
+      try (var _ = notes.onInterruption()) {
+        terminal.println(restore(run, existing, schemas, hasSettings));
+      }
       return 0;
     }
   }

@@ -3,6 +3,7 @@ package barnabas.tools.cluster;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.Durations;
 import barnabas.admin.text.Sizes;
+import barnabas.process.text.LauncherName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -74,7 +75,7 @@ record Diagnosis(List<BrokerFacts> brokers) {
   List<String> ofReleases() {
     List<String> warnings = new ArrayList<>(differing("the release", BrokerFacts::release));
     if (warnings.isEmpty() && brokers.stream().anyMatch(BrokerFacts::awaitsFinalize)) {
-      warnings.add("The upgrade is not finalized: './barnabas cluster finalize'.");
+      warnings.add(LauncherName.in("The upgrade is not finalized: './barnabas cluster finalize'."));
     }
     return warnings;
   }

@@ -111,7 +111,10 @@ public final class DoctorCommand implements Callable<Integer> {
       table(warnings, health, passed, measured).print(terminal.out(), json);
       if (!json) {
         ProblemReport.remind(
-            terminal.out(), options, warnings.values().stream().flatMap(List::stream));
+            terminal.out(),
+            options,
+            Stream.concat(
+                warnings.values().stream().flatMap(List::stream), health.hints().stream()));
       }
       if (bundle instanceof Path file) {
         warnings.put(

@@ -46,7 +46,7 @@ final class ProblemReport {
   /// The commands in advice lack the options that name the cluster, so a pasted one would reach the
   /// default address.
   static void remind(PrintStream out, String options, Stream<String> advice) {
-    if (!options.isEmpty() && advice.anyMatch(each -> each.contains("./barnabas "))) {
+    if (!options.isEmpty() && advice.anyMatch(each -> each.contains("barnabas "))) {
       out.println("Add " + options + " to these commands, or they may reach another cluster.");
     }
   }

@@ -4,6 +4,7 @@ import barnabas.admin.text.Counts;
 import barnabas.admin.text.Durations;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.schema.StagedPoint;
+import barnabas.process.text.LauncherName;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.transfer.KeptGroups;
@@ -82,7 +83,8 @@ final class PromoteCommand implements Callable<Integer> {
               + Counts.partitions(aborted),
           Map.of("role", "primary", "partitionsWithAborts", aborted));
       terminal.println(
-          "restart the clients with its address, and keep them from the old primary; './barnabas standby rejoin' makes that a standby");
+          LauncherName.in(
+              "restart the clients with its address, and keep them from the old primary; './barnabas standby rejoin' makes that a standby"));
       return 0;
     }
   }

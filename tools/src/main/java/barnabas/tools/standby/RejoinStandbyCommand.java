@@ -2,6 +2,7 @@ package barnabas.tools.standby;
 
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
+import barnabas.process.text.LauncherName;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.transfer.Notes;
@@ -62,7 +63,14 @@ final class RejoinStandbyCommand implements Callable<Integer> {
             "this cluster was promoted from %s, and so is the newer primary; swap -b and --from, or give --undo-promotion"
                 .formatted(from.address));
       }
-      rejoin.requireUsable(folder);
+      try {
+        rejoin.requireUsable(folder);
+      } catch (ToolFailure unusable) {
+        if (execute) {
+          throw unusable;
+        }
+        notes.add("--execute would be refused: " + unusable.getMessage());
+      }
       if (!execute) {
         List<TopicDivergence> diverged =
             rejoin.plan().stream().filter(TopicDivergence::hasDiverged).toList();
@@ -80,8 +88,9 @@ final class RejoinStandbyCommand implements Callable<Integer> {
                 + "; this cluster may refuse producers until you run the command again");
       }
       terminal.println(
-          "this cluster is a standby; keep this running: ./barnabas standby follow --from %s -b %s"
-              .formatted(from.address, connecting.given().get(ConnectionOptions.SERVERS)));
+          LauncherName.in(
+              "this cluster is a standby; keep this running: ./barnabas standby follow --from %s -b %s"
+                  .formatted(from.address, connecting.given().get(ConnectionOptions.SERVERS))));
       return 0;
     }
   }

@@ -1,6 +1,7 @@
 package barnabas.tools.standby;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.process.text.LauncherName;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
@@ -87,8 +88,9 @@ final class SwitchCommand implements Callable<Integer> {
   }
 
   private static String nextSteps(String primary, String standby) {
-    return "the clients need the primary's address; keep this running: ./barnabas standby follow --from %s -b %s"
-        .formatted(primary, standby);
+    return LauncherName.in(
+        "the clients need the primary's address; keep this running: ./barnabas standby follow --from %s -b %s"
+            .formatted(primary, standby));
   }
 
   private void warn(List<String> running, String trouble) {

@@ -61,7 +61,8 @@ record Switchover(Site primary, Site standby, String standbyAddress, KeptGroups 
     if (!Pairing.follows(to, from)
         || to.role() == Role.CLOSING
         || to.role() == Role.CLOSED
-        || from.role() == Role.SWITCHING) {
+        || from.role() == Role.SWITCHING
+        || from.role() == Role.PROMOTING) {
       throw new ToolFailure("-b must name the standby of the cluster that --from names");
     } else if (from.isPrimary() && (to.isPrimary() || to.role() == Role.PROMOTING)) {
       throw new ToolFailure(PROMOTED_EARLY);

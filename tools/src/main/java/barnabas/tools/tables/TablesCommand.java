@@ -4,6 +4,7 @@ import barnabas.admin.facts.Activity;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Topology;
 import barnabas.connect.PrintableText;
+import barnabas.process.text.LauncherName;
 import barnabas.tables.catalog.Inspection;
 import barnabas.tables.catalog.Inspection.TableErrors;
 import barnabas.tables.catalog.Inspection.TableSample;
@@ -91,8 +92,9 @@ public record TablesCommand(Terminal terminal) {
     }
     if (status.contents().errors() > 0) {
       terminal.println(
-          "the records that do not fit are in %s; './barnabas tables errors %s' shows why"
-              .formatted(errors, topic));
+          LauncherName.in(
+              "the records that do not fit are in %s; './barnabas tables errors %s' shows why"
+                  .formatted(errors, topic)));
     }
     if (status.rewrite() instanceof TableStatus.Contents next) {
       terminal.println("it is being written again; the new table has " + next.rows() + " rows");

@@ -65,7 +65,7 @@ class DiagnosisTest {
 
     ProblemReport.remind(out, "", Stream.of("Run './barnabas tables list'."));
     ProblemReport.remind(out, "-b east:1", Stream.of("Free some space."));
-    ProblemReport.remind(out, "-b west:1", Stream.of("Run './barnabas tables list'."));
+    ProblemReport.remind(out, "-b west:1", Stream.of("Run 'barnabas tables list'."));
 
     assertThat(text.toString(UTF_8).lines())
         .singleElement()

@@ -1,11 +1,15 @@
 package barnabas.tables.writer;
 
+import static java.util.stream.Collectors.joining;
+
 import barnabas.admin.text.ToolFailure;
+import barnabas.tables.catalog.CatalogLog;
 import barnabas.tables.files.Cleanup;
 import barnabas.tables.files.PinnedTable;
 import barnabas.world.MissingObject;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.NotFoundException;
 import org.jspecify.annotations.Nullable;
@@ -98,8 +102,15 @@ final class MissingFiles {
     String token = "files-%08x".formatted(version.hashCode());
     if (!config.resumeToken().equals(token)) {
       throw new Blocked(
-          "%s; the table continues if that file is put back; resuming writes the table again from the topic, in a new folder, %s; the old folder %s stays, and after a take-over it may have the only copy of later rows"
-              .formatted(missing, loss, version.replaceFirst("/metadata/[^/]*$", "")),
+          "%s; the table continues if that file is put back; resuming writes the table again from the topic, in a new folder, %s; after a take-over, keep the old files, which may have the only copy of later rows: %s"
+              .formatted(
+                  missing,
+                  loss,
+                  Stream.of(rows, errors)
+                      .map(context.log()::entry)
+                      .filter(each -> !each.location().isEmpty())
+                      .map(CatalogLog.Entry::folder)
+                      .collect(joining(" and "))),
           token);
     }
     if (config.isFinalized()) {

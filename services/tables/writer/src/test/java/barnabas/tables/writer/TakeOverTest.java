@@ -37,7 +37,7 @@ class TakeOverTest {
 
     takeOver(topic, older);
 
-    topic.resume("the old folder %s stays".formatted(older.split("/metadata/", -1)[0]));
+    topic.resume("only copy of later rows: " + older.split("/metadata/", -1)[0]);
     assertThat(topic.rows()).hasSize(13);
   }
 
