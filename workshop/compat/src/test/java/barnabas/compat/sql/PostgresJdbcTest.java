@@ -25,7 +25,9 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Calendar;
 import java.util.List;
+import java.util.TimeZone;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -124,15 +126,21 @@ class PostgresJdbcTest {
   /// In the simple mode, the driver writes a string with a zone and without a cast.
   @ParameterizedTest
   @FieldSource("MODES")
-  void aTimeOfTheOlderApiIsRefusedOnlyInTheSimpleMode(String mode) throws SQLException {
-    try (Connection connection = connect(mode)) {
-      String query = "SELECT id FROM kinds WHERE clock = ?";
-      Time time = Time.valueOf("03:04:05");
+  void aTimeOfTheOlderApiIsRefusedOnlyInTheSimpleModeOutsideUtc(String mode) throws SQLException {
+    try (Connection connection = connect(mode);
+        PreparedStatement statement =
+            connection.prepareStatement("SELECT id FROM kinds WHERE clock = ?")) {
+      for (String offset : List.of("+00:00", "+02:00", "-00:30", "-10:00")) {
+        var time =
+            new Time(
+                OffsetDateTime.parse("1970-01-01T03:04:05" + offset).toInstant().toEpochMilli());
+        statement.setTime(1, time, Calendar.getInstance(TimeZone.getTimeZone("GMT" + offset)));
 
-      if (mode.endsWith("simple")) {
-        assertState("22023", () -> query(connection, query, time));
-      } else {
-        assertThat(query(connection, query, time)).containsExactly("1");
+        if (mode.endsWith("simple") && !offset.equals("+00:00")) {
+          assertState("22023", statement::executeQuery);
+        } else {
+          assertThat(texts(statement.executeQuery())).as(offset).containsExactly("1");
+        }
       }
     }
   }

@@ -7,6 +7,7 @@ import barnabas.sql.syntax.Expression.Operator;
 import barnabas.sql.syntax.Expression.StructOf;
 import barnabas.sql.type.Casts;
 import barnabas.sql.type.Field;
+import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import barnabas.sql.type.SqlType.Decimal;
 import barnabas.sql.type.SqlType.Simple;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class Coercion {
   /// On either side of the point. A number with more is a DOUBLE.
   private static final int DIGITS_MAX = 100;
+
+  private static final Pattern TIME_OUTSIDE_UTC =
+      Pattern.compile("\\d[\\d:.,]{2,17} *[+-](?=[0:]*[1-9])[\\d:]{1,8}");
 
   private Coercion() {}
 
@@ -143,6 +148,12 @@ public final class Coercion {
 
   /// As a BIGINT such as ROWTIME, a time is its milliseconds.
   private static Object read(String text, SqlType type) {
+    // pgJDBC's simple mode writes such a string. PostgreSQL ignores its zone, and a CAST does not.
+    if (type == Simple.TIME && TIME_OUTSIDE_UTC.matcher(text.strip()).matches()) {
+      throw SqlRefusal.invalid(
+          "The TIME '%s' has a zone. Leave the zone out, or convert the time to UTC with CAST."
+              .formatted(text.strip()));
+    }
     return type == Simple.BIGINT && text.strip().indexOf('-') > 0
         ? ((Instant) Casts.parse(text, Simple.TIMESTAMP)).toEpochMilli()
         : Casts.parse(text, type);

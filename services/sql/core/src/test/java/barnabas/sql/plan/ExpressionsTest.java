@@ -38,6 +38,7 @@ class ExpressionsTest {
       86400000000 = '1972-09-27T00:00' ¦ true BOOLEAN
       DATE '2020-01-02' > TIMESTAMP '2020-01-01 23:00' ¦ true BOOLEAN
       CASE WHEN FALSE THEN 1 / 0 WHEN TRUE THEN 2.5 END ¦ 2.5 DECIMAL(11, 1)
+      TIME '03:04' = '03:04:00+00:00' AND TIME '01:04' = CAST('03:04+02' AS TIME) ¦ true BOOLEAN
       CASE 2 WHEN 1 THEN 'a' END ¦ null STRING
       ARRAY[1, 2, 3][1] + ARRAY[1, 2, 3][-1] ¦ 4 INTEGER
       ARRAY[1][0] ¦ null INTEGER
@@ -134,6 +135,8 @@ class ExpressionsTest {
       1 = TRUE ¦ both INTEGER and BOOLEAN
       ARRAY[1] < ARRAY[2] ¦ cannot be ordered
       ARRAY[TRUE, 'maybe'] ¦ is not a valid BOOLEAN
+      TIME '03:04' = '03:04:00+02' ¦ has a zone
+      TIME '03:04' IN ('3:04 -00:30', '05:00') ¦ has a zone
       ARRAY[1, 'a'] ¦ is not a valid INTEGER
       ARRAY[UCASE('a'), ABS(1)] ¦ both STRING and INTEGER
       NOT 1 ¦ NOT needs BOOLEAN
