@@ -23,6 +23,8 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
 import barnabas.wire.OffsetCommitResponse;
+import barnabas.wire.Problem;
+import barnabas.wire.ProblemKind;
 import barnabas.wire.ProduceResponse;
 import barnabas.wire.Reader;
 import barnabas.wire.TailTag;
@@ -30,6 +32,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Lags, sizes and warnings of a tiered topic.
 final class TieredMonitoringTest {
@@ -96,6 +100,51 @@ final class TieredMonitoringTest {
     var requests = activity(ActivityScope.TOPIC).remoteRequests();
     assertThat(requests.puts()).isEqualTo(topic.store.count(Request.PUT));
     assertThat(requests.failures()).isEqualTo(requests.puts() - 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void failingReadsAreReportedOnlyWhileTheyLast(boolean byTimestamp) {
+    topic.write(10);
+    topic.awaitOnlyRemote();
+    Runnable read =
+        byTimestamp ? () -> topic.listOffset(SimNode.WALL_START_MS + 5) : () -> topic.fetch(0);
+    topic.store.faults(Faults.OUTAGE);
+
+    read.run();
+    assertThat(unreadableTopics()).as("after one failure").isEmpty();
+    nodes.world.runFor(130_000);
+    read.run();
+    assertThat(unreadableTopics()).as("after a second failure, minutes later").isEmpty();
+    read.run();
+    assertThat(unreadableTopics()).containsExactly("t");
+    nodes.world.runFor(130_000);
+    assertThat(unreadableTopics()).as("after the consumer has left").isEmpty();
+
+    for (int i = 0; i < 2; i++) {
+      read.run();
+      assertThat(unreadableTopics()).hasSize(i);
+    }
+    topic.store.faults(Faults.NONE);
+    read.run();
+    assertThat(unreadableTopics()).isEmpty();
+  }
+
+  @Test
+  void failingReadsAreReportedBesideSuccessfulOnes() {
+    topic.write(10);
+    topic.awaitOnlyRemote();
+    topic.store.denyReads(topic.objects("")::contains);
+    topic.write(10);
+    topic.awaitOnlyRemote();
+
+    for (int i = 0; i < 2; i++) {
+      assertThat(topic.fetch(0).records().size()).isZero();
+      nodes.world.runFor(4_000);
+    }
+    assertThat(topic.fetch(10).records().size()).isPositive();
+
+    assertThat(unreadableTopics()).containsExactly("t");
   }
 
   @Test
@@ -182,6 +231,15 @@ final class TieredMonitoringTest {
   private List<TierProblem> problems() {
     nodes.world.runFor(6_000);
     return activity(ActivityScope.NODE).tierProblems();
+  }
+
+  private List<String> unreadableTopics() {
+    nodes.world.runFor(6_000);
+    return activity(ActivityScope.NODE).problems().stream()
+        .map(Problem::of)
+        .filter(each -> each.kind() == ProblemKind.STORE_UNREADABLE)
+        .map(Problem::subject)
+        .toList();
   }
 
   private DescribeActivityResponse activity(ActivityScope scope) {

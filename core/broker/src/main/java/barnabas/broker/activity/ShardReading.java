@@ -137,7 +137,7 @@ final class ShardReading {
         "The downloads of %s-%d from remote storage keep failing"
             .formatted(partition.topic(), partition.id().partition()),
         cause,
-        "Consumers wait at the records that are only there. './barnabas doctor' tests the store.");
+        "Consumers wait at the records that are only there. './barnabas doctor' tests the store. If that test passes, check the permissions and the storage class of this topic's objects.");
   }
 
   private void addProblem(

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param delay why the store falls behind, so that the local disk fills; null if it does not
 /// @param damage the offsets and the object that readers have found missing or damaged
-/// @param readFailure why a consumer's downloads keep failing otherwise
+/// @param readFailure why a consumer's downloads or lookups keep failing otherwise
 public record TierMetrics(
     TierRow row, @Nullable String delay, @Nullable String damage, @Nullable String readFailure) {
   private static final long OVERDUE_MS = 300_000;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param overdueMs for how long an upload or another change has been due without progress
 /// @param problem why the last change or deletion failed; null if it did not
 /// @param damage the last range that could not be read, with its offsets and its object
-/// @param readFailure why a consumer's downloads keep failing otherwise; null if none do
+/// @param readFailure why a consumer's downloads or lookups keep failing otherwise; null if none do
 public record TierStatus(
     long remoteBytes,
     long endOffset,

@@ -39,12 +39,6 @@ final class RemoteReader implements RemoteReads {
   private static final int DOWNLOADS_AHEAD = 6;
   private static final Backoff BACKOFF = new Backoff(100, 3_000);
 
-  /// A store refuses single requests now and then.
-  private static final long LASTING_FAILURE_NANOS = 3_000_000_000L;
-
-  /// Longer than a request's usual time limit. The consumer has then given up.
-  private static final long FORGOTTEN_FAILURE_NANOS = 120_000_000_000L;
-
   private final TierContext context;
   private final DownloadMemory memory;
   private final LocalReplica replica;
@@ -116,11 +110,10 @@ final class RemoteReader implements RemoteReads {
   @Nullable String lastingFailure() {
     long nowNanos = context.loop().nanos();
     for (Cursor each : cursors.values()) {
-      if (each.outage instanceof Outage outage
-          && outage.lastNanos - outage.firstNanos >= LASTING_FAILURE_NANOS
-          && nowNanos - outage.lastNanos < FORGOTTEN_FAILURE_NANOS
+      if (each.outage instanceof ReadOutage outage
+          && outage.isLasting(nowNanos)
           && isUploaded(each.offset)) {
-        return outage.cause;
+        return outage.cause();
       }
     }
     return null;
@@ -310,14 +303,7 @@ final class RemoteReader implements RemoteReads {
   private void failed(Cursor cursor, IOException cause) {
     cursor.busy = true;
     cursor.failure = String.valueOf(cause.getMessage());
-    long nowNanos = context.loop().nanos();
-    cursor.outage =
-        cause instanceof DamagedObject
-            ? null
-            : new Outage(
-                cursor.failure,
-                cursor.outage == null ? nowNanos : cursor.outage.firstNanos,
-                nowNanos);
+    cursor.outage = ReadOutage.after(cursor.outage, cause, context.loop().nanos());
     // The first attempt may have used a manifest that has been replaced since.
     if (++cursor.failures > 1 && cause instanceof DamagedObject found) {
       if (!cursor.failure.equals(damage())) {
@@ -375,9 +361,6 @@ final class RemoteReader implements RemoteReads {
         new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, replica.name() + ": " + reason));
   }
 
-  /// The failed downloads of a cursor since its last successful one.
-  private record Outage(String cause, long firstNanos, long lastNanos) {}
-
   /// The readers at one offset, and the history of the reads that have led there.
   private static final class Cursor {
     private final long offset;
@@ -402,7 +385,7 @@ final class RemoteReader implements RemoteReads {
     private boolean busy;
 
     private int failures;
-    private @Nullable Outage outage;
+    private @Nullable ReadOutage outage;
     private @Nullable String failure;
 
     Cursor(long offset, int firstBytes) {

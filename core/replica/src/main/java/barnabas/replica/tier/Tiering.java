@@ -53,6 +53,9 @@ public final class Tiering {
   private final MemoryQueue searches = new MemoryQueue(SEARCHES_MAX);
   private final Map<LocalReplica, RemoteReader> readers = new LinkedHashMap<>();
 
+  /// The leaders whose last lookup of a timestamp or an epoch has failed.
+  private final Map<LocalReplica, ReadOutage> lookupOutages = new HashMap<>();
+
   /// The running operation of each replica. A replica without a running operation has no entry.
   private final Map<LocalReplica, Operation> operations = new HashMap<>();
 
@@ -118,6 +121,7 @@ public final class Tiering {
   /// Forgets a leader whose epoch has ended.
   public void resigned(LocalReplica replica) {
     closeReader(replica);
+    lookupOutages.remove(replica);
     sweeper.forget(replica);
     jobs.forget(replica);
     ending.forget(replica);
@@ -130,7 +134,7 @@ public final class Tiering {
 
   /// Reads a leader's manifest; possibly before this call returns.
   public void manifest(LocalReplica leader, Outcome<RemoteLog> outcome) {
-    context.indexes().log(context.prefix(leader), leader.leadership().remote(), outcome);
+    readManifest(leader, watched(leader, outcome));
   }
 
   /// Finds a remote record by its timestamp.
@@ -162,14 +166,16 @@ public final class Tiering {
           }
         };
     Outcome<PartitionLog.Found> ended =
-        Outcome.of(
-            found -> end.accept(() -> outcome.done(found)),
-            cause -> end.accept(() -> outcome.failed(cause)));
+        watched(
+            leader,
+            Outcome.of(
+                found -> end.accept(() -> outcome.done(found)),
+                cause -> end.accept(() -> outcome.failed(cause))));
     searches.hold(
         1,
         () -> {
           if (open[0]) {
-            manifest(leader, Outcome.of(log -> search(log, query, ended), ended::failed));
+            readManifest(leader, Outcome.of(log -> search(log, query, ended), ended::failed));
           } else {
             searches.release(1);
           }
@@ -206,7 +212,30 @@ public final class Tiering {
         jobs.overdueMs(replica),
         problem != null ? problem : sweeper.problem(replica),
         reader == null ? null : reader.damage(),
-        reader == null ? null : reader.lastingFailure());
+        lookupOutages.get(replica) instanceof ReadOutage outage
+                && outage.isLasting(context.loop().nanos())
+            ? outage.cause()
+            : reader == null ? null : reader.lastingFailure());
+  }
+
+  private void readManifest(LocalReplica leader, Outcome<RemoteLog> outcome) {
+    context.indexes().log(context.prefix(leader), leader.leadership().remote(), outcome);
+  }
+
+  /// Notes for the health whether a consumer's lookup fails.
+  private <T> Outcome<T> watched(LocalReplica leader, Outcome<T> lookup) {
+    return Outcome.of(
+        result -> {
+          lookupOutages.remove(leader);
+          lookup.done(result);
+        },
+        cause -> {
+          if (leader.isLeading()) {
+            lookupOutages.compute(
+                leader, (_, before) -> ReadOutage.after(before, cause, context.loop().nanos()));
+          }
+          lookup.failed(cause);
+        });
   }
 
   private void search(

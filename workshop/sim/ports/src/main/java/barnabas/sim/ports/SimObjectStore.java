@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// A simulated bucket, with outages, lost answers and late writes. A store task runs as one event.
 /// Owned by the simulation.
@@ -29,6 +30,7 @@ public final class SimObjectStore implements ObjectStore {
   private long renewalRequests;
   private long lateTasks;
   private Consumer<String> observer = _ -> {};
+  private Predicate<String> denied = _ -> false;
 
   /// The kinds of requests.
   public enum Request {
@@ -105,6 +107,11 @@ public final class SimObjectStore implements ObjectStore {
     faults = next;
   }
 
+  /// Refuses the downloads of some objects, as a store does with those in an archive class.
+  public void denyReads(Predicate<String> names) {
+    denied = names;
+  }
+
   /// Lets only the renewals of the ownership fail, or succeed again.
   public void failRenewals(boolean fails) {
     failsRenewals = fails;
@@ -156,6 +163,9 @@ public final class SimObjectStore implements ObjectStore {
   @Override
   public byte[] get(String name, long position, int length) throws IOException {
     begin(Request.GET);
+    if (denied.test(name)) {
+      throw new IOException("403 for " + name);
+    }
     byte[] whole = objects.get(name);
     if (whole == null) {
       throw new MissingObject(name);
