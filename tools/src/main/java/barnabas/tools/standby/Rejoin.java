@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a cluster the standby of a primary with which it shares a history: the old primary after a
@@ -44,12 +45,12 @@ record Rejoin(Site site, Site source, String sourceAddress) {
 
   /// Refuses a folder that [#run] might fail on after it has closed the cluster. A closed cluster's
   /// files may be those of an interrupted run, which [UnsentRecords#save] compares.
-  void requireUsable(Path folder) {
+  void requireUsable(Path folder, Supplier<List<TopicDivergence>> plan) {
     UnsentRecords.requireWritable(folder);
     if (!Files.exists(folder) || site.state().role() == Role.CLOSED) {
       return;
     }
-    for (TopicDivergence each : plan()) {
+    for (TopicDivergence each : plan.get()) {
       Path file = UnsentRecords.fileOf(folder, each);
       if (each.hasDiverged() && Files.exists(file)) {
         throw new ToolFailure(file + " exists, and is not replaced; give --save another folder");

@@ -63,22 +63,15 @@ final class RejoinStandbyCommand implements Callable<Integer> {
             "this cluster was promoted from %s, and so is the newer primary; swap -b and --from, or give --undo-promotion"
                 .formatted(from.address));
       }
-      try {
-        rejoin.requireUsable(folder);
-      } catch (ToolFailure unusable) {
-        if (execute) {
-          throw unusable;
-        }
-        notes.add("--execute would be refused: " + unusable.getMessage());
-      }
       if (!execute) {
         List<TopicDivergence> diverged =
             rejoin.plan().stream().filter(TopicDivergence::hasDiverged).toList();
         var markers = new SourceMarkers(source.endpoint(), notes, diverged);
         diverged.forEach(each -> print(each, new UnsentRecords(site, markers, each).count()));
-        terminal.println("nothing was changed; add --execute to make this cluster a standby");
+        terminal.println("nothing was changed; " + nextStep(rejoin, diverged));
         return 0;
       }
+      rejoin.requireUsable(folder, rejoin::plan);
       try {
         rejoin.run(folder).forEach(this::print);
       } catch (ToolFailure failure) {
@@ -92,6 +85,16 @@ final class RejoinStandbyCommand implements Callable<Integer> {
               "this cluster is a standby; keep this running: ./barnabas standby follow --from %s -b %s"
                   .formatted(from.address, connecting.given().get(ConnectionOptions.SERVERS))));
       return 0;
+    }
+  }
+
+  /// A dry run may lack the folder's permissions, as in a container, and still shows the plan.
+  private String nextStep(Rejoin rejoin, List<TopicDivergence> plan) {
+    try {
+      rejoin.requireUsable(folder, () -> plan);
+      return "add --execute to make this cluster a standby";
+    } catch (ToolFailure unusable) {
+      return "--execute would be refused: " + unusable.getMessage();
     }
   }
 

@@ -6,6 +6,7 @@ import barnabas.admin.text.Durations;
 import barnabas.client.StandbyAdmin;
 import barnabas.client.Topology;
 import barnabas.metadata.image.StandbyState;
+import barnabas.process.text.LauncherName;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Terminal;
@@ -65,9 +66,9 @@ final class StandbyStatusCommand implements Callable<Integer> {
     String selection = state.source().selection();
     terminal.println("source:     " + state.source().address());
     terminal.println("topics:     " + (selection.isEmpty() ? "all" : selection));
-    terminal.println("last point: " + point(status));
+    terminal.println(LauncherName.in("last point: " + point(status)));
     if (!state.trouble().isEmpty()) {
-      terminal.println("trouble:    " + state.trouble());
+      terminal.println(LauncherName.in("trouble:    " + state.trouble()));
     }
   }
 

@@ -231,6 +231,13 @@ class FollowCommandTest extends StandbyFixture {
     assertThat(standby(west, "follow --once").err()).contains("lacks later", "standby rejoin");
 
     assertThat(west.records("later")).containsExactly("a:only here");
+    Path used = Files.createDirectory(folder.resolve("used"));
+    Files.writeString(used.resolve("later.jsonl"), "an earlier rejoin's records");
+    assertThat(standby(west, "rejoin --save " + used).out())
+        .contains("would be refused", "later.jsonl exists")
+        .doesNotContain("add --execute");
+    assertThat(standby(west, "rejoin --execute --save " + used).err()).contains("is not replaced");
+    assertThat(standby(west, "rejoin --save " + folder).out()).contains("add --execute");
     standby(west, "rejoin --execute --save " + folder).done();
     assertThat(folder.resolve("later.jsonl")).content().contains("only here");
   }
