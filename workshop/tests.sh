@@ -19,7 +19,19 @@ all_tags='any() | none()'
 # The tests of `broker` that exercise `replica`.
 replication_tests='/(Replica[A-Za-z]*|Isr|LeaderEpoch|CutOffLeader|PlannedLeaderChange|Repair|Throttles|NearReads|Reassignment|Idempotence|CompactedDivergence)Test'
 
-maven() { mvn -B -ntp -T2 "$@"; }
+# Surefire has to pass where -Dtest selects nothing, because -am adds modules. So this checks the names.
+maven() {
+  local word name names
+  for word; do
+    [[ $word = -Dtest=* ]] || continue
+    IFS=, read -ra names <<<"${word#-Dtest=}"
+    for name in "${names[@]}"; do
+      [ -n "$(find . -name target -prune -o -name node_modules -prune -o -name "${name%%[#\$]*}.java" -print -quit)" ] ||
+        { echo "There is no test class $name." >&2; return 2; }
+    done
+  done
+  mvn -B -ntp -T2 "$@"
+}
 
 # Prints the folder of the module with this folder, artifact id or last folder name.
 folder_of() {

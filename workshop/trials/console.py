@@ -149,6 +149,9 @@ if __name__ == "__main__":
         scan(sys.argv[2], "NEWEST")
     # The sizes that the launcher chooses for this machine.
     os.environ.setdefault("KAFKA_HEAP_OPTS", "")
-    held = all([run(trial) for trial in (search, lists) if sys.argv[1:] in ([], [trial.__name__])])
+    chosen = [trial for trial in (search, lists) if sys.argv[1:] in ([], [trial.__name__])]
+    if not chosen:
+        sys.exit("usage: ./check trials console [search|lists]")
+    held = all([run(trial) for trial in chosen])
     say("HOLDS" if held else "DOES NOT HOLD")
     sys.exit(0 if held else 1)

@@ -126,6 +126,7 @@ class Upgrade(unittest.TestCase):
         self.add_query(name)
         self.outputs += [f"queue_{name}", f"dlq.queue_{name}", f"lines_{name}", f"TOTALS_{name.upper()}"]
         await_events(cluster, self.outputs, len(cluster.seen("written")) + 20)
+        self.await_table_and_tier(len(cluster.seen("written")))
 
     def add_schema(self, name):
         cluster = self.cluster
@@ -177,16 +178,28 @@ class Upgrade(unittest.TestCase):
         say(f"{len(self.outputs)} outputs are right for {self.written} events")
         cluster.kill(*cluster.processes)
 
-    def check_table_and_tier(self):
+    def await_table_and_tier(self, count):
+        """Waits until the table has this many events, and only the store has them."""
         cluster = self.cluster
-        cluster.until("the table has no lag", lambda: [("RUNNING", 0)] == [
-            (each["status"]["state"], each["lag"])
-            for each in cluster.http("schema.registry", "/iceberg/status").get("tables", [])])
-        table = cluster.http("schema.registry", "/iceberg/v1/namespaces/kafka/tables/events")["metadata"]
-        snapshot = next(each for each in table["snapshots"] if each["snapshot-id"] == table["current-snapshot-id"])
-        self.assertEqual(int(snapshot["summary"]["total-records"]), self.written)
-        cluster.until("some records are only in the store",
-                      lambda: re.search(r'"onlyRemote": *[1-9]', cluster.tool("topics describe events --json")))
+        cluster.until(f"the table runs, and has {count} rows", lambda: self.table_state() == ["RUNNING"]
+                      and self.table_rows() >= count)
+        cluster.until(f"{count} records are only in the store", lambda: count <= sum(map(int, re.findall(
+            r'"onlyRemote": *(\d+)', cluster.tool("topics describe events --json")))))
+
+    def table_state(self):
+        tables = self.cluster.http("schema.registry", "/iceberg/status").get("tables", [])
+        return [each["status"]["state"] for each in tables]
+
+    def table_rows(self):
+        table = self.cluster.http("schema.registry", "/iceberg/v1/namespaces/kafka/tables/events")["metadata"]
+        return sum(int(each["summary"]["total-records"]) for each in table.get("snapshots", [])
+                   if each["snapshot-id"] == table["current-snapshot-id"])
+
+    def check_table_and_tier(self):
+        self.await_table_and_tier(self.written)
+        self.cluster.until("the table has no lag", lambda: [0] == [
+            each["lag"] for each in self.cluster.http("schema.registry", "/iceberg/status")["tables"]])
+        self.assertEqual(self.table_rows(), self.written)
 
     def restore(self):
         copy = self.copy
