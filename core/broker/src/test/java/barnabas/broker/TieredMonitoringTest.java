@@ -131,6 +131,37 @@ final class TieredMonitoringTest {
   }
 
   @Test
+  void failingLookupsAreReportedBesideSuccessfulOnes() {
+    topic.write(10);
+    topic.awaitOnlyRemote();
+    topic.store.denyReads(topic.objects(".data")::contains);
+    topic.write(10);
+    topic.awaitOnlyRemote();
+
+    for (int i = 0; i < 2; i++) {
+      topic.listOffset(SimNode.WALL_START_MS + 5);
+      nodes.world.runFor(4_000);
+    }
+    assertThat(topic.listOffset(SimNode.WALL_START_MS + 15)).isEqualTo(15);
+
+    assertThat(unreadableTopics()).containsExactly("t");
+  }
+
+  @Test
+  void lookupsInAMissingObjectAreReported() {
+    topic.write(10);
+    topic.awaitOnlyRemote();
+    topic.objects(".data").forEach(topic.store.objects()::remove);
+
+    for (int i = 0; i < 2; i++) {
+      topic.listOffset(SimNode.WALL_START_MS + 5);
+      nodes.world.runFor(4_000);
+    }
+
+    assertThat(unreadableTopics()).containsExactly("t");
+  }
+
+  @Test
   void failingReadsAreReportedBesideSuccessfulOnes() {
     topic.write(10);
     topic.awaitOnlyRemote();

@@ -1,6 +1,5 @@
 package barnabas.replica.tier;
 
-import barnabas.replica.remote.DamagedObject;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -12,13 +11,13 @@ record ReadOutage(String cause, long firstNanos, long lastNanos) {
   /// Longer than a request's usual time limit. The consumer has then given up.
   private static final long FORGOTTEN_NANOS = 120_000_000_000L;
 
-  /// The outage after one more failure. Null for damage, since the store has then answered.
-  static @Nullable ReadOutage after(
-      @Nullable ReadOutage before, IOException failure, long nowNanos) {
-    if (failure instanceof DamagedObject) {
-      return null;
-    }
-    long firstNanos = before == null || before.isForgotten(nowNanos) ? nowNanos : before.firstNanos;
+  /// The outage after one more failure.
+  ///
+  /// @param startNanos the start of the failed attempt, which may have waited for minutes
+  static ReadOutage after(
+      @Nullable ReadOutage before, IOException failure, long startNanos, long nowNanos) {
+    long firstNanos =
+        before == null || before.isForgotten(startNanos) ? nowNanos : before.firstNanos;
     return new ReadOutage(String.valueOf(failure.getMessage()), firstNanos, nowNanos);
   }
 

@@ -169,6 +169,7 @@ final class RemoteReader implements RemoteReads {
       return;
     }
     cursor.busy = true;
+    cursor.attemptNanos = context.loop().nanos();
     cursor.shrinkIfEvicted();
     locate(
         cursor.offset,
@@ -303,7 +304,10 @@ final class RemoteReader implements RemoteReads {
   private void failed(Cursor cursor, IOException cause) {
     cursor.busy = true;
     cursor.failure = String.valueOf(cause.getMessage());
-    cursor.outage = ReadOutage.after(cursor.outage, cause, context.loop().nanos());
+    cursor.outage =
+        cause instanceof DamagedObject
+            ? null
+            : ReadOutage.after(cursor.outage, cause, cursor.attemptNanos, context.loop().nanos());
     // The first attempt may have used a manifest that has been replaced since.
     if (++cursor.failures > 1 && cause instanceof DamagedObject found) {
       if (!cursor.failure.equals(damage())) {
@@ -384,6 +388,7 @@ final class RemoteReader implements RemoteReads {
     /// Whether it waits for an index, for memory or for the end of a backoff.
     private boolean busy;
 
+    private long attemptNanos;
     private int failures;
     private @Nullable ReadOutage outage;
     private @Nullable String failure;

@@ -53,8 +53,7 @@ public final class Tiering {
   private final MemoryQueue searches = new MemoryQueue(SEARCHES_MAX);
   private final Map<LocalReplica, RemoteReader> readers = new LinkedHashMap<>();
 
-  /// The leaders whose last lookup of a timestamp or an epoch has failed.
-  private final Map<LocalReplica, ReadOutage> lookupOutages = new HashMap<>();
+  private final LookupOutages lookupOutages;
 
   /// The running operation of each replica. A replica without a running operation has no entry.
   private final Map<LocalReplica, Operation> operations = new HashMap<>();
@@ -83,6 +82,7 @@ public final class Tiering {
   }
 
   public Tiering(int brokerId, Loop loop, TierHost host, TrustedClock clock, Table table) {
+    this.lookupOutages = new LookupOutages(loop);
     this.context =
         new TierContext(
             loop,
@@ -121,7 +121,7 @@ public final class Tiering {
   /// Forgets a leader whose epoch has ended.
   public void resigned(LocalReplica replica) {
     closeReader(replica);
-    lookupOutages.remove(replica);
+    lookupOutages.forget(replica);
     sweeper.forget(replica);
     jobs.forget(replica);
     ending.forget(replica);
@@ -134,7 +134,7 @@ public final class Tiering {
 
   /// Reads a leader's manifest; possibly before this call returns.
   public void manifest(LocalReplica leader, Outcome<RemoteLog> outcome) {
-    readManifest(leader, watched(leader, outcome));
+    readManifest(leader, lookupOutages.watch(leader, LookupOutages.MANIFEST, outcome));
   }
 
   /// Finds a remote record by its timestamp.
@@ -166,8 +166,9 @@ public final class Tiering {
           }
         };
     Outcome<PartitionLog.Found> ended =
-        watched(
+        lookupOutages.watch(
             leader,
+            query.timestampMs(),
             Outcome.of(
                 found -> end.accept(() -> outcome.done(found)),
                 cause -> end.accept(() -> outcome.failed(cause))));
@@ -212,30 +213,13 @@ public final class Tiering {
         jobs.overdueMs(replica),
         problem != null ? problem : sweeper.problem(replica),
         reader == null ? null : reader.damage(),
-        lookupOutages.get(replica) instanceof ReadOutage outage
-                && outage.isLasting(context.loop().nanos())
-            ? outage.cause()
+        lookupOutages.lastingFailure(replica) instanceof String failure
+            ? failure
             : reader == null ? null : reader.lastingFailure());
   }
 
   private void readManifest(LocalReplica leader, Outcome<RemoteLog> outcome) {
     context.indexes().log(context.prefix(leader), leader.leadership().remote(), outcome);
-  }
-
-  /// Notes for the health whether a consumer's lookup fails.
-  private <T> Outcome<T> watched(LocalReplica leader, Outcome<T> lookup) {
-    return Outcome.of(
-        result -> {
-          lookupOutages.remove(leader);
-          lookup.done(result);
-        },
-        cause -> {
-          if (leader.isLeading()) {
-            lookupOutages.compute(
-                leader, (_, before) -> ReadOutage.after(before, cause, context.loop().nanos()));
-          }
-          lookup.failed(cause);
-        });
   }
 
   private void search(
