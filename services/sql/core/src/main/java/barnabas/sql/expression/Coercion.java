@@ -151,7 +151,7 @@ public final class Coercion {
     // pgJDBC's simple mode writes such a string. PostgreSQL ignores its zone, and a CAST does not.
     if (type == Simple.TIME && TIME_OUTSIDE_UTC.matcher(text.strip()).matches()) {
       throw SqlRefusal.invalid(
-          "The TIME '%s' has a zone. Leave the zone out, or convert the time to UTC with CAST."
+          "The TIME '%s' has a zone. Leave the zone out, or write CAST('%<s' AS TIME) for that time in UTC."
               .formatted(text.strip()));
     }
     return type == Simple.BIGINT && text.strip().indexOf('-') > 0
