@@ -7,6 +7,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
+import barnabas.process.text.LauncherName;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.transfer.KeptGroups;
@@ -80,7 +81,8 @@ final class DrillCommand implements Callable<Integer> {
       hasFailed = true;
       String reason = String.valueOf(failure.getMessage());
       terminal.result(
-          "FAILED  " + what + ": " + reason, Map.of("check", what, "ok", false, "reason", reason));
+          "FAILED  " + what + ": " + LauncherName.in(reason),
+          Map.of("check", what, "ok", false, "reason", reason));
       return false;
     }
   }

@@ -102,7 +102,8 @@ final class SwitchCommand implements Callable<Integer> {
     }
     if (!trouble.isEmpty()) {
       terminal.result(
-          "the switch may fail, since the copier reports: " + trouble, Map.of("trouble", trouble));
+          "the switch may fail, since the copier reports: " + LauncherName.in(trouble),
+          Map.of("trouble", trouble));
     }
   }
 
