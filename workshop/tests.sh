@@ -19,18 +19,27 @@ all_tags='any() | none()'
 # The tests of `broker` that exercise `replica`.
 replication_tests='/(Replica[A-Za-z]*|Isr|LeaderEpoch|CutOffLeader|PlannedLeaderChange|Repair|Throttles|NearReads|Reassignment|Idempotence|CompactedDivergence)Test'
 
-# Surefire has to pass where -Dtest selects nothing, because -am adds modules. So this checks the names.
+# Surefire has to pass where -Dtest selects nothing, because -am adds modules. So this checks that each class has run.
 maven() {
-  local word name names
+  local word name names=() began=$EPOCHSECONDS
   for word; do
-    [[ $word = -Dtest=* ]] || continue
-    IFS=, read -ra names <<<"${word#-Dtest=}"
-    for name in "${names[@]}"; do
-      [ -n "$(find . -name target -prune -o -name node_modules -prune -o -name "${name%%[#\$]*}.java" -print -quit)" ] ||
-        { echo "There is no test class $name." >&2; return 2; }
-    done
+    [[ $word != -Dtest=* ]] || IFS=', ' read -ra names <<<"${word#-Dtest=}"
   done
-  mvn -B -ntp -T2 "$@"
+  mvn -B -ntp -T2 "$@" || return
+  for name in "${names[@]}"; do
+    [[ $name != [\!%#]* ]] || continue
+    name=$(class_name "$name")
+    [ -n "$(find . -name node_modules -prune -o -newermt "@$began" \( -name "TEST-*.$name.xml" -o -name "TEST-*.$name\$*.xml" \) \
+      -exec grep -l '<testcase ' {} +)" ] ||
+      { echo "No test of $name has run. Is the name right, and does the class belong to this check?" >&2; return 2; }
+  done
+}
+
+# Prints the simple name of a class that is given with its package, as a path, or with #method.
+class_name() {
+  local name=${1%%#*}
+  name=${name%.java}
+  echo "${name##*[./]}"
 }
 
 # Prints the folder of the module with this folder, artifact id or last folder name.
@@ -187,10 +196,8 @@ build_and_test() {
 }
 
 check_module() {
-  local module=$1 class=${2%%#*} tests
-  # A class may be given with its package or as a path.
-  class=${class%.java}
-  class=${class##*[./]}
+  local module=$1 class tests
+  class=$(class_name "$2")
   tests=$(tests_for "$module")
   if [ -n "$class" ]; then
     tests=$(grep -E "/$class(Test)?\.java\$" <<<"$tests") || { echo "$module has no test class $class" >&2; exit 2; }
