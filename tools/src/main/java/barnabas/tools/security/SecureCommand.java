@@ -138,8 +138,7 @@ public final class SecureCommand implements Callable<Integer> {
       authority.establish();
       terminal.message("secure: made a new authority, " + authority.trustFile());
     }
-    issuer().issue(file, request);
-    show(List.of(file), json);
+    issue(issuer(), file, request, json);
   }
 
   @Command(
@@ -159,8 +158,7 @@ public final class SecureCommand implements Callable<Integer> {
       showPlanned(List.of(file), json);
       return;
     }
-    authority.issue(file, request);
-    show(List.of(file), json);
+    issue(authority, file, request, json);
   }
 
   @Command(
@@ -223,6 +221,18 @@ public final class SecureCommand implements Callable<Integer> {
       issuer().renew(file, days, checked);
       print("Renewed the certificate for " + String.join(", ", hosts) + ".");
     }
+  }
+
+  private void issue(AuthorityFolder authority, Path file, CertificateRequest request, boolean json)
+      throws IOException {
+    boolean existed = Files.exists(file);
+    authority.issue(file, request);
+    if (existed) {
+      terminal.message(
+          "secure: replaced %s; copies of its earlier certificate stay valid until they expire"
+              .formatted(file));
+    }
+    show(List.of(file), json);
   }
 
   private void showPlanned(Collection<Path> files, boolean json) {

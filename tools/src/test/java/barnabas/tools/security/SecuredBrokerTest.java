@@ -106,6 +106,20 @@ class SecuredBrokerTest {
   }
 
   @Test
+  void aSecondCertificateForOneNameReportsTheReplacement() {
+    for (String subcommand : List.of("node n --host n.example", "client billing")) {
+      String[] command = words("secure " + subcommand, "--dir=" + temporary.resolve("twice"));
+
+      CommandResult first = CommandResult.of("", command);
+      CommandResult second = CommandResult.of("", command);
+
+      assertThat(List.of(first.code(), second.code())).containsOnly(0);
+      assertThat(first.err()).doesNotContain("replaced");
+      assertThat(second.err()).contains("replaced", "stay valid");
+    }
+  }
+
+  @Test
   void aUserCanDoWhatItIsGrantedAndNoMore() {
     Path alice = temporary.resolve("alice.properties");
     as(admin, "ü \"x\\#y\r\n", "users add alice --write-config " + alice).done();
