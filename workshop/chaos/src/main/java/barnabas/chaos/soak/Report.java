@@ -15,6 +15,7 @@ final class Report {
   private final PrintStream events;
   private final PrintStream retries;
   private final List<String> failures = new ArrayList<>();
+  private boolean concluded;
 
   Report(Path folder) throws IOException {
     events = new PrintStream(folder.resolve("report.log").toFile(), UTF_8);
@@ -40,7 +41,12 @@ final class Report {
     retries.printf("%tT %s: %s", System.currentTimeMillis(), workload, trace(cause));
   }
 
+  /// After the verdict the cluster is stopped, which the workloads that still run may notice.
   synchronized void fail(String text) {
+    if (concluded) {
+      log("during the shutdown: " + text);
+      return;
+    }
     failures.add(text);
     print("FAILED: " + text);
   }
@@ -51,6 +57,7 @@ final class Report {
 
   /// Returns whether the run has passed.
   synchronized boolean conclude() {
+    concluded = true;
     print(failures.isEmpty() ? "all checks passed" : "FAILED:\n  " + String.join("\n  ", failures));
     return failures.isEmpty();
   }
