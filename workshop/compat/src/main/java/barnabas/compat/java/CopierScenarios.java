@@ -64,10 +64,13 @@ public final class CopierScenarios {
     cluster.awaitCommitted("copiers", input);
   }
 
+  /// A copier reads its position before it fences its predecessor, and gives up after a minute. If
+  /// the predecessor's open transaction has offsets, that transaction must time out sooner.
   private Process start(int partition) {
     String arguments =
         ("--broker-list %s --input-topic %s --input-partition %d --output-topic %s --consumer-group"
-                + " %s --transactional-id %2$s-%3$d --transaction-size 100 --enable-random-aborts")
+                + " %s --transactional-id %2$s-%3$d --transaction-size 100 --enable-random-aborts"
+                + " --transaction-timeout 20000")
             .formatted(
                 cluster.bootstrap(), input, partition, output, cluster.topics().named("copiers"));
     return JavaProcess.start(
