@@ -126,16 +126,7 @@ public final class RestoreCommand implements Callable<Integer> {
       SortedMap<String, TopicDefinition> existing = run.check();
       // In a cluster that is in use, they would bring back deleted users and revoked permissions.
       boolean hasSettings = settings || (isWhole() && !hasOtherTopics(target, wanted.keySet()));
-      terminal.println(
-          "backup %s, up to %s: %s%s"
-              .formatted(
-                  manifest.id(),
-                  Instant.ofEpochMilli(point.timeMs()),
-                  Counts.of(wanted.size(), "topic"),
-                  hasSettings
-                      ? ", " + users(manifest) + ", " + manifest.settings().summary()
-                      : ""));
-      terminal.out().flush();
+      announce(manifest, point, wanted.size(), hasSettings);
       if (isWhole() && !hasSettings) {
         notes.add(
             "the cluster has other topics, so only --settings would restore users, ACLs, quotas and configs");
@@ -162,6 +153,18 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       return 0;
     }
+  }
+
+  /// Says what is restored, before the work that may take hours.
+  private void announce(Manifest manifest, RestorePoint point, int topics, boolean hasSettings) {
+    terminal.println(
+        "backup %s, up to %s: %s%s"
+            .formatted(
+                manifest.id(),
+                Instant.ofEpochMilli(point.timeMs()),
+                Counts.of(topics, "topic"),
+                hasSettings ? ", " + users(manifest) + ", " + manifest.settings().summary() : ""));
+    terminal.out().flush();
   }
 
   private void beginSchemas(
