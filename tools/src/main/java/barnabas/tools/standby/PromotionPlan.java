@@ -9,7 +9,6 @@ import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.GroupOffsets;
 import barnabas.tools.transfer.KeptGroups;
 import barnabas.tools.transfer.Notes;
-import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -35,19 +34,8 @@ record PromotionPlan(
 
   static final String NO_POINT = "the first copy is not complete";
 
-  private static final int ATTEMPTS_MAX = 5;
-
   static PromotionPlan of(Site site) {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return read(site);
-      } catch (ToolFailure failure) {
-        // A running copier deletes the entries of its earlier points.
-        if (failure.code() != ErrorCode.OFFSET_NOT_AVAILABLE || attempt == ATTEMPTS_MAX) {
-          throw failure;
-        }
-      }
-    }
+    return site.readBesideCopier(PromotionPlan::read, plan -> plan.fault.isEmpty());
   }
 
   private static PromotionPlan read(Site site) {

@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// One of the two clusters, as a command sees it. Owned by the command's thread.
 ///
@@ -29,6 +31,8 @@ import java.util.function.Function;
 /// @param holder a random value that identifies this run of the command
 record Site(Endpoint endpoint, Function<String, Endpoint> connect, String holder, Notes notes)
     implements AutoCloseable {
+
+  private static final int READS_MAX = 5;
 
   /// Connects to a cluster, or fails quickly.
   ///
@@ -119,6 +123,55 @@ record Site(Endpoint endpoint, Function<String, Endpoint> connect, String holder
           "%s lack a leader or replicas in sync; './barnabas cluster' says what to do"
               .formatted(Notes.list(lacking)));
     }
+  }
+
+  /// Runs a read of several requests while a copier may go on. A read that fails or finds a fault
+  /// is repeated if the copier has changed the topics or deleted the point's entries meanwhile. For
+  /// example, the next point may have deleted a topic of the point that was read.
+  <T> T readBesideCopier(Function<Site, T> read, Predicate<T> isSound) {
+    for (int attempt = 1; ; attempt++) {
+      List<TopicDefinition> before = topicsWithoutConfigs();
+      boolean isLast = attempt == READS_MAX;
+      try {
+        T result = read.apply(abandoningWithout(before));
+        if (isLast || isSound.test(result) || before.equals(topicsWithoutConfigs())) {
+          return result;
+        }
+      } catch (ToolFailure failure) {
+        boolean isTrimmed = failure.code() == ErrorCode.OFFSET_NOT_AVAILABLE;
+        if (isLast || (!isTrimmed && before.equals(topicsWithoutConfigs()))) {
+          throw failure;
+        }
+      }
+    }
+  }
+
+  /// As [#readBesideCopier], for a check that throws when it fails.
+  void checkBesideCopier(Consumer<Site> check) {
+    var _ =
+        readBesideCopier(
+            site -> {
+              check.accept(site);
+              return true;
+            },
+            _ -> true);
+  }
+
+  /// A view whose requests fail once one of the topics is deleted, instead of waiting for a leader.
+  private Site abandoningWithout(List<TopicDefinition> topics) {
+    List<String> names = topics.stream().map(TopicDefinition::name).toList();
+    Predicate<Topology> lacksOne =
+        cluster ->
+            !topics.stream()
+                .allMatch(
+                    each ->
+                        cluster.topic(each.name()) instanceof Topology.Topic found
+                            && found.id().equals(each.topicId()));
+    return new Site(
+        endpoint.abandoningIf(names, lacksOne),
+        connect.andThen(further -> further.abandoningIf(names, lacksOne)),
+        holder,
+        notes);
   }
 
   /// The topics that a standby copies, if they are selected.

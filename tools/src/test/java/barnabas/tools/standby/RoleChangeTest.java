@@ -6,16 +6,20 @@ import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.tools.backup.TestCluster;
 import barnabas.tools.transfer.GroupOffsets;
+import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.Uuid;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +39,31 @@ class RoleChangeTest extends StandbyFixture {
     assertThat(standby(west, "switch").out()).contains("nothing was changed");
     assertThat(west.input("x", "produce orders").refused()).contains("standby");
     east.produce("orders", "b:2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Timeout(60)
+  void aTopicThatTheCopierDeletesDuringAReadIsNoFault(boolean isListedFirst) {
+    east.produce("orders", "a:1");
+    east.produce("gone", "a:1");
+    copyTo(west);
+    east.run("topics delete gone").done();
+    var site = new Site(west.endpoint(), _ -> west.endpoint(), "", null);
+    Supplier<Collection<TopicDefinition>> topicsDuringACopy =
+        () -> {
+          Collection<TopicDefinition> first = site.topics().values();
+          copyTo(west);
+          return isListedFirst ? first : site.topics().values();
+        };
+
+    LastPoint last =
+        site.readBesideCopier(
+            at -> LastPoint.of(at.endpoint(), Staging.toRead(at.endpoint()), topicsDuringACopy),
+            found -> found.fault().isEmpty());
+
+    assertThat(last.fault()).isEmpty();
+    assertThat(last.point().topics()).hasSize(1);
   }
 
   @Test
