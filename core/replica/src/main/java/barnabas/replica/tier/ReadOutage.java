@@ -4,11 +4,13 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// The failed reads of remote storage since a reader's last successful one.
-record ReadOutage(String cause, long firstNanos, long lastNanos) {
+///
+/// @param attemptNanosMax how long the slowest of them took to fail
+record ReadOutage(String cause, long firstNanos, long lastNanos, long attemptNanosMax) {
   /// A store refuses single requests now and then.
   private static final long LASTING_NANOS = 3_000_000_000L;
 
-  /// Longer than a request's usual time limit. The consumer has then given up.
+  /// After this time without another attempt, the consumer has given up.
   private static final long FORGOTTEN_NANOS = 120_000_000_000L;
 
   /// The outage after one more failure.
@@ -16,16 +18,17 @@ record ReadOutage(String cause, long firstNanos, long lastNanos) {
   /// @param startNanos the start of the failed attempt, which may have waited for minutes
   static ReadOutage after(
       @Nullable ReadOutage before, IOException failure, long startNanos, long nowNanos) {
-    long firstNanos =
-        before == null || before.isForgotten(startNanos) ? nowNanos : before.firstNanos;
-    return new ReadOutage(String.valueOf(failure.getMessage()), firstNanos, nowNanos);
+    String cause = String.valueOf(failure.getMessage());
+    long attemptNanos = nowNanos - startNanos;
+    return before == null || startNanos - before.lastNanos >= FORGOTTEN_NANOS
+        ? new ReadOutage(cause, nowNanos, nowNanos, attemptNanos)
+        : new ReadOutage(
+            cause, before.firstNanos, nowNanos, Math.max(attemptNanos, before.attemptNanosMax));
   }
 
+  /// Stays true while a further attempt may still be waiting for its timeout.
   boolean isLasting(long nowNanos) {
-    return lastNanos - firstNanos >= LASTING_NANOS && !isForgotten(nowNanos);
-  }
-
-  private boolean isForgotten(long nowNanos) {
-    return nowNanos - lastNanos >= FORGOTTEN_NANOS;
+    return lastNanos - firstNanos >= LASTING_NANOS
+        && nowNanos - lastNanos < FORGOTTEN_NANOS + attemptNanosMax;
   }
 }

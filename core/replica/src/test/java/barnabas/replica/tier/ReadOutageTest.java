@@ -19,5 +19,7 @@ final class ReadOutageTest {
 
     assertThat(first.isLasting(timeout)).isFalse();
     assertThat(second.isLasting(2 * timeout)).isTrue();
+    assertThat(second.isLasting(3 * timeout)).as("during the third attempt").isTrue();
+    assertThat(second.isLasting(3 * timeout + SECONDS.toNanos(120))).as("without one").isFalse();
   }
 }
