@@ -87,6 +87,14 @@ public final class PlainValues {
         .toInstant(ZoneOffset.UTC);
   }
 
+  /// Whether a [#time] has an offset from UTC other than zero.
+  ///
+  /// @throws DateTimeException if it is none
+  public static boolean isTimeOutsideUtc(String text) {
+    Matcher parts = match(TIME, text);
+    return parts.group("offset") != null && offset(parts).getTotalSeconds() != 0;
+  }
+
   /// Whether a count since 1970 is after the year 9999. Such a count is surely in another unit, or
   /// is a date in digits such as 20261220. An [#infinity] is none.
   public static boolean isAfterYear9999(long count, ChronoUnit unit) {

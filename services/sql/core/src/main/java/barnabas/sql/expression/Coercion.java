@@ -1,5 +1,6 @@
 package barnabas.sql.expression;
 
+import barnabas.schemas.format.PlainValues;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Expression.Literal;
 import barnabas.sql.syntax.Expression.Operation;
@@ -18,7 +19,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 public final class Coercion {
   /// On either side of the point. A number with more is a DOUBLE.
   private static final int DIGITS_MAX = 100;
-
-  private static final Pattern TIME_OUTSIDE_UTC =
-      Pattern.compile("\\d[\\d:.,]{2,17} *[+-](?=[0:]*[1-9])[\\d:]{1,8}");
 
   private Coercion() {}
 
@@ -148,15 +145,17 @@ public final class Coercion {
 
   /// As a BIGINT such as ROWTIME, a time is its milliseconds.
   private static Object read(String text, SqlType type) {
+    Object value =
+        type == Simple.BIGINT && text.strip().indexOf('-') > 0
+            ? ((Instant) Casts.parse(text, Simple.TIMESTAMP)).toEpochMilli()
+            : Casts.parse(text, type);
     // pgJDBC's simple mode writes such a string. PostgreSQL ignores its zone, and a CAST does not.
-    if (type == Simple.TIME && TIME_OUTSIDE_UTC.matcher(text.strip()).matches()) {
+    if (type == Simple.TIME && PlainValues.isTimeOutsideUtc(text)) {
       throw SqlRefusal.invalid(
           "The TIME '%s' has a zone. Leave the zone out, or write CAST('%<s' AS TIME) for that time in UTC."
               .formatted(text.strip()));
     }
-    return type == Simple.BIGINT && text.strip().indexOf('-') > 0
-        ? ((Instant) Casts.parse(text, Simple.TIMESTAMP)).toEpochMilli()
-        : Casts.parse(text, type);
+    return value;
   }
 
   private static @Nullable BigDecimal number(String text) {

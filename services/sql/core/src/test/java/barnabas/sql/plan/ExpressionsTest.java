@@ -137,6 +137,7 @@ class ExpressionsTest {
       ARRAY[TRUE, 'maybe'] ¦ is not a valid BOOLEAN
       TIME '03:04' = '03:04:00+02' ¦ has a zone
       TIME '03:04' IN ('3:04 -00:30', '05:00') ¦ has a zone
+      TIME '03:04' = '03:04+99' ¦ is not a valid TIME
       ARRAY[1, 'a'] ¦ is not a valid INTEGER
       ARRAY[UCASE('a'), ABS(1)] ¦ both STRING and INTEGER
       NOT 1 ¦ NOT needs BOOLEAN
