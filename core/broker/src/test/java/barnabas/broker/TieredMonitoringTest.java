@@ -148,6 +148,37 @@ final class TieredMonitoringTest {
   }
 
   @Test
+  void singleFailuresBetweenSuccessfulLookupsInOneObjectAreNotReported() {
+    topic.write(10);
+    topic.awaitOnlyRemote();
+
+    for (int offset = 0; offset < 6; offset += 2) {
+      topic.store.faults(Faults.NONE);
+      assertThat(topic.listOffset(SimNode.WALL_START_MS + offset)).isEqualTo(offset);
+      topic.store.faults(Faults.OUTAGE);
+      assertThat(topic.listOffset(SimNode.WALL_START_MS + offset + 1)).isNegative();
+      nodes.world.runFor(4_000);
+    }
+
+    assertThat(unreadableTopics()).isEmpty();
+  }
+
+  @Test
+  void lookupsThatSucceedOnlyAfterTheirTimeoutAreReported() {
+    topic.write(10);
+    topic.awaitOnlyRemote();
+    nodes.configure(ConfigResource.ALL_BROKERS, "remote.list.offsets.request.timeout.ms", "10");
+    topic.store.faults(new Faults(0, 0, 0, 0, 2_000));
+
+    for (int i = 0; i < 2; i++) {
+      assertThat(topic.listOffset(SimNode.WALL_START_MS + 5)).isNegative();
+      nodes.world.runFor(10_000);
+    }
+
+    assertThat(unreadableTopics()).containsExactly("t");
+  }
+
+  @Test
   void lookupsInAMissingObjectAreReported() {
     topic.write(10);
     topic.awaitOnlyRemote();

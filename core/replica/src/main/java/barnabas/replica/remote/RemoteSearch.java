@@ -13,6 +13,7 @@ import barnabas.world.ObjectStore;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,10 +33,16 @@ public final class RemoteSearch {
   ///
   /// @param largest whether the first with the largest timestamp is wanted, rather than the first
   public record Query(long timestampMs, boolean largest, long startOffset, long endOffset) {
-    /// False if the manifest alone shows that no record matches.
-    public boolean mayMatch(RemoteLog log) {
-      return log.entries().stream()
-          .anyMatch(each -> mayMatch(each.maxTimestamp(), each.baseOffset(), each.endOffset()));
+    /// The entry that is read first; empty if the manifest alone shows that no record matches.
+    public Optional<Manifest.Entry> firstEntry(RemoteLog log) {
+      return bestFirst(log.entries().stream(), Manifest.Entry::maxTimestamp).stream()
+          .filter(each -> mayMatch(each.maxTimestamp(), each.baseOffset(), each.endOffset()))
+          .findFirst();
+    }
+
+    private <T> List<T> bestFirst(Stream<T> items, ToLongFunction<T> maxTimestamp) {
+      return (largest ? items.sorted(Comparator.comparingLong(maxTimestamp).reversed()) : items)
+          .toList();
     }
 
     private boolean mayMatch(long maxTimestamp, long from, long to) {
@@ -56,7 +63,7 @@ public final class RemoteSearch {
   }
 
   private void search(Stream<Manifest.Entry> entries) throws IOException {
-    for (Manifest.Entry entry : bestFirst(entries, Manifest.Entry::maxTimestamp)) {
+    for (Manifest.Entry entry : query.bestFirst(entries, Manifest.Entry::maxTimestamp)) {
       if (!mayImprove(entry.maxTimestamp(), entry.baseOffset(), entry.endOffset())) {
         continue;
       }
@@ -71,7 +78,7 @@ public final class RemoteSearch {
   private void search(RemoteObject object) throws IOException {
     List<Footer.Block> blocks = object.footer().blocks();
     for (int block :
-        bestFirst(
+        query.bestFirst(
             IntStream.range(0, blocks.size()).boxed(), each -> blocks.get(each).maxTimestamp())) {
       if (mayImprove(
           blocks.get(block).maxTimestamp(), object.offset(block), object.offset(block + 1))) {
@@ -95,11 +102,6 @@ public final class RemoteSearch {
       throw new IOException(
           "the batch at offset " + batch.baseOffset() + " can't be read", unreadable);
     }
-  }
-
-  private <T> List<T> bestFirst(Stream<T> items, ToLongFunction<T> maxTimestamp) {
-    return (query.largest ? items.sorted(Comparator.comparingLong(maxTimestamp).reversed()) : items)
-        .toList();
   }
 
   private boolean mayImprove(long maxTimestamp, long baseOffset, long endOffset) {

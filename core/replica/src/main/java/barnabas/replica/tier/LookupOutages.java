@@ -3,53 +3,93 @@ package barnabas.replica.tier;
 import barnabas.replica.common.LocalReplica;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
+import java.io.IOException;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the health whose lookups of a timestamp or an epoch in remote storage keep failing.
+/// Tells the health whose lookups of a timestamp or an epoch in remote storage keep failing. Each
+/// entry of a manifest has its own outage, because a success in one object says nothing about
+/// another.
 final class LookupOutages {
-  /// Stands for the timestamp of a lookup that reads only the manifest.
-  static final long MANIFEST = Long.MIN_VALUE;
+  /// Stands for the base offset of an entry while a lookup has reached none.
+  private static final long MANIFEST = -1;
 
   private final Loop loop;
-  private final Map<LocalReplica, Failed> byLeader = new HashMap<>();
+
+  /// By the base offset of the entry.
+  private final Map<LocalReplica, SortedMap<Long, ReadOutage>> byLeader = new HashMap<>();
 
   LookupOutages(Loop loop) {
     this.loop = loop;
   }
 
-  /// Wraps the outcome of a lookup that starts now. Only a success for the timestamp that failed
-  /// last ends an outage, because other timestamps may lie in other objects.
-  <T> Outcome<T> watch(LocalReplica leader, long timestampMs, Outcome<T> lookup) {
-    long startNanos = loop.nanos();
-    return Outcome.of(
-        result -> {
-          if (byLeader.get(leader) instanceof Failed last && last.timestampMs == timestampMs) {
-            forget(leader);
-          }
-          lookup.done(result);
-        },
-        cause -> {
-          if (leader.isLeading()) {
-            ReadOutage before = byLeader.get(leader) instanceof Failed last ? last.outage : null;
-            byLeader.put(
-                leader,
-                new Failed(timestampMs, ReadOutage.after(before, cause, startNanos, loop.nanos())));
-          }
-          lookup.failed(cause);
-        });
+  Lookup start(LocalReplica leader) {
+    return new Lookup(leader);
   }
 
   @Nullable String lastingFailure(LocalReplica leader) {
-    return byLeader.get(leader) instanceof Failed last && last.outage.isLasting(loop.nanos())
-        ? last.outage.cause()
-        : null;
+    for (ReadOutage each : byLeader.getOrDefault(leader, Collections.emptySortedMap()).values()) {
+      if (each.isLasting(loop.nanos())) {
+        return each.cause();
+      }
+    }
+    return null;
   }
 
   void forget(LocalReplica leader) {
     byLeader.remove(leader);
   }
 
-  private record Failed(long timestampMs, ReadOutage outage) {}
+  void dropForgotten() {
+    byLeader.values().forEach(all -> all.values().removeIf(each -> each.isForgotten(loop.nanos())));
+    byLeader.values().removeIf(Map::isEmpty);
+  }
+
+  /// One client's lookup. It must be told the outcome that the client gets.
+  final class Lookup {
+    private final LocalReplica leader;
+    private final long startNanos = loop.nanos();
+    private long entryOffset = MANIFEST;
+
+    private Lookup(LocalReplica leader) {
+      this.leader = leader;
+    }
+
+    void beginsAt(long baseOffset) {
+      entryOffset = baseOffset;
+    }
+
+    <T> Outcome<T> watch(Outcome<T> client) {
+      return Outcome.of(
+          result -> {
+            succeeded();
+            client.done(result);
+          },
+          cause -> {
+            failed(cause);
+            client.failed(cause);
+          });
+    }
+
+    private void succeeded() {
+      if (byLeader.get(leader) instanceof SortedMap<Long, ReadOutage> outages) {
+        outages.remove(MANIFEST);
+        outages.remove(entryOffset);
+      }
+    }
+
+    void failed(IOException cause) {
+      if (leader.isLeading()) {
+        byLeader
+            .computeIfAbsent(leader, _ -> new TreeMap<>())
+            .compute(
+                entryOffset,
+                (_, before) -> ReadOutage.after(before, cause, startNanos, loop.nanos()));
+      }
+    }
+  }
 }

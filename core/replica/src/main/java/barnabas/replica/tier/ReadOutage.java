@@ -26,9 +26,12 @@ record ReadOutage(String cause, long firstNanos, long lastNanos, long attemptNan
             cause, before.firstNanos, nowNanos, Math.max(attemptNanos, before.attemptNanosMax));
   }
 
-  /// Stays true while a further attempt may still be waiting for its timeout.
   boolean isLasting(long nowNanos) {
-    return lastNanos - firstNanos >= LASTING_NANOS
-        && nowNanos - lastNanos < FORGOTTEN_NANOS + attemptNanosMax;
+    return lastNanos - firstNanos >= LASTING_NANOS && !isForgotten(nowNanos);
+  }
+
+  /// False while a further attempt may still be waiting for its timeout.
+  boolean isForgotten(long nowNanos) {
+    return nowNanos - lastNanos >= FORGOTTEN_NANOS + attemptNanosMax;
   }
 }

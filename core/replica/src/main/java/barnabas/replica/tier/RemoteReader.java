@@ -169,7 +169,7 @@ final class RemoteReader implements RemoteReads {
       return;
     }
     cursor.busy = true;
-    cursor.attemptNanos = context.loop().nanos();
+    long startNanos = context.loop().nanos();
     cursor.shrinkIfEvicted();
     locate(
         cursor.offset,
@@ -186,7 +186,7 @@ final class RemoteReader implements RemoteReads {
                     }
                   });
             },
-            cause -> failed(cursor, cause)));
+            cause -> failed(cursor, cause, startNanos)));
   }
 
   private void readAhead(Cursor cursor) {
@@ -262,6 +262,7 @@ final class RemoteReader implements RemoteReads {
     var download = new Download(this, object, first, end, target, memory.isLarge(bytes));
     downloads.put(download.baseOffset(), download);
     cursor.planned(download);
+    long startNanos = context.loop().nanos();
     Outcome<Integer> outcome =
         Outcome.of(
             intactEnd -> arrived(download, intactEnd),
@@ -274,7 +275,7 @@ final class RemoteReader implements RemoteReads {
                         if (cause instanceof DamagedObject bad && each.offset >= bad.endOffset()) {
                           wake(each);
                         } else {
-                          failed(each, cause);
+                          failed(each, cause, startNanos);
                         }
                       });
             });
@@ -301,13 +302,13 @@ final class RemoteReader implements RemoteReads {
     wanting.forEach(this::wake);
   }
 
-  private void failed(Cursor cursor, IOException cause) {
+  private void failed(Cursor cursor, IOException cause, long startNanos) {
     cursor.busy = true;
     cursor.failure = String.valueOf(cause.getMessage());
     cursor.outage =
         cause instanceof DamagedObject
             ? null
-            : ReadOutage.after(cursor.outage, cause, cursor.attemptNanos, context.loop().nanos());
+            : ReadOutage.after(cursor.outage, cause, startNanos, context.loop().nanos());
     // The first attempt may have used a manifest that has been replaced since.
     if (++cursor.failures > 1 && cause instanceof DamagedObject found) {
       if (!cursor.failure.equals(damage())) {
@@ -388,7 +389,6 @@ final class RemoteReader implements RemoteReads {
     /// Whether it waits for an index, for memory or for the end of a backoff.
     private boolean busy;
 
-    private long attemptNanos;
     private int failures;
     private @Nullable ReadOutage outage;
     private @Nullable String failure;

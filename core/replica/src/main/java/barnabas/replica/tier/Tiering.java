@@ -15,6 +15,7 @@ import barnabas.replica.model.TierStatus;
 import barnabas.replica.remote.RemoteLog;
 import barnabas.replica.remote.RemotePrefix;
 import barnabas.replica.remote.RemoteSearch;
+import barnabas.replica.schema.Manifest;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Invariant;
 import barnabas.world.Loop;
@@ -22,6 +23,7 @@ import barnabas.world.MemoryQueue;
 import barnabas.world.Outcome;
 import barnabas.world.RemoteStorage;
 import barnabas.world.SlicedWork;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -134,7 +136,7 @@ public final class Tiering {
 
   /// Reads a leader's manifest; possibly before this call returns.
   public void manifest(LocalReplica leader, Outcome<RemoteLog> outcome) {
-    readManifest(leader, lookupOutages.watch(leader, LookupOutages.MANIFEST, outcome));
+    readManifest(leader, lookupOutages.start(leader).watch(outcome));
   }
 
   /// Finds a remote record by its timestamp.
@@ -146,6 +148,7 @@ public final class Tiering {
       Outcome<PartitionLog.Found> outcome,
       Runnable timedOut) {
     boolean[] open = {true};
+    LookupOutages.Lookup lookup = lookupOutages.start(leader);
     Loop.Timer timer =
         context
             .loop()
@@ -155,6 +158,9 @@ public final class Tiering {
                     context.host().setting("remote.list.offsets.request.timeout.ms")),
                 () -> {
                   open[0] = false;
+                  lookup.failed(
+                      new IOException(
+                          "a lookup took longer than remote.list.offsets.request.timeout.ms"));
                   timedOut.run();
                 });
     Consumer<Runnable> end =
@@ -165,18 +171,17 @@ public final class Tiering {
             answer.run();
           }
         };
+    Outcome<PartitionLog.Found> watched = lookup.watch(outcome);
     Outcome<PartitionLog.Found> ended =
-        lookupOutages.watch(
-            leader,
-            query.timestampMs(),
-            Outcome.of(
-                found -> end.accept(() -> outcome.done(found)),
-                cause -> end.accept(() -> outcome.failed(cause))));
+        Outcome.of(
+            found -> end.accept(() -> watched.done(found)),
+            cause -> end.accept(() -> watched.failed(cause)));
     searches.hold(
         1,
         () -> {
           if (open[0]) {
-            readManifest(leader, Outcome.of(log -> search(log, query, ended), ended::failed));
+            readManifest(
+                leader, Outcome.of(log -> search(log, query, lookup, ended), ended::failed));
           } else {
             searches.release(1);
           }
@@ -223,8 +228,12 @@ public final class Tiering {
   }
 
   private void search(
-      RemoteLog log, RemoteSearch.Query query, Outcome<PartitionLog.Found> outcome) {
-    if (query.mayMatch(log)) {
+      RemoteLog log,
+      RemoteSearch.Query query,
+      LookupOutages.Lookup lookup,
+      Outcome<PartitionLog.Found> outcome) {
+    if (query.firstEntry(log).orElse(null) instanceof Manifest.Entry first) {
+      lookup.beginsAt(first.baseOffset());
       context.run(
           RemoteStorage.Pool.READER, store -> new RemoteSearch(store, log, query).run(), outcome);
     } else {
@@ -252,6 +261,7 @@ public final class Tiering {
           .toList()
           .forEach(this::closeReader);
       memory.dropUnused();
+      lookupOutages.dropForgotten();
       if (table.purgesTopics()) {
         context.host().image().remoteLogs().deletedSinceMs().forEach(sweeper::purge);
       }
