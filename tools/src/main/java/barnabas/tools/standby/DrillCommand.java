@@ -63,9 +63,10 @@ final class DrillCommand implements Callable<Integer> {
       if (check(
           "all partitions accept appends", () -> site.checkBesideCopier(Site::requireWritable))) {
         check("the last point is whole and recent", () -> requirePoint(site, ageMsMax));
+        check(
+            "this user may promote",
+            () -> site.checkBesideCopier(DrillCommand::requirePermissions));
       }
-      check(
-          "this user may promote", () -> site.checkBesideCopier(DrillCommand::requirePermissions));
       check("the copier's last report has no trouble", () -> require(state.trouble()));
       check(
           "no switch or promotion is unfinished",

@@ -16,8 +16,10 @@ import barnabas.wire.AlterStandbyRequest;
 import barnabas.wire.AlterStandbyResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.SqlNames;
+import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -125,25 +127,26 @@ record Site(Endpoint endpoint, Function<String, Endpoint> connect, String holder
     }
   }
 
-  /// Runs a read of several requests while a copier may go on. A read that fails or finds a fault
-  /// is repeated if the copier has changed the topics or deleted the point's entries meanwhile. For
-  /// example, the next point may have deleted a topic of the point that was read.
+  /// Runs a read of several requests while a copier may go on. The copier can spoil such a read:
+  /// the next point may delete a topic or the entries of the point that was read. So a failure or a
+  /// fault counts only in the last attempt, which follows at once if the topics have not changed.
   <T> T readBesideCopier(Function<Site, T> read, Predicate<T> isSound) {
-    for (int attempt = 1; ; attempt++) {
-      List<TopicDefinition> before = topicsWithoutConfigs();
-      boolean isLast = attempt == READS_MAX;
+    for (int attempt = 1; attempt < READS_MAX; attempt++) {
+      Map<String, Uuid> before = topicIds();
+      boolean isTrimmed = false;
       try {
         T result = read.apply(abandoningWithout(before));
-        if (isLast || isSound.test(result) || before.equals(topicsWithoutConfigs())) {
+        if (isSound.test(result)) {
           return result;
         }
       } catch (ToolFailure failure) {
-        boolean isTrimmed = failure.code() == ErrorCode.OFFSET_NOT_AVAILABLE;
-        if (isLast || (!isTrimmed && before.equals(topicsWithoutConfigs()))) {
-          throw failure;
-        }
+        isTrimmed = failure.code() == ErrorCode.OFFSET_NOT_AVAILABLE;
+      }
+      if (!isTrimmed && before.equals(topicIds())) {
+        break;
       }
     }
+    return read.apply(this);
   }
 
   /// As [#readBesideCopier], for a check that throws when it fails.
@@ -158,20 +161,24 @@ record Site(Endpoint endpoint, Function<String, Endpoint> connect, String holder
   }
 
   /// A view whose requests fail once one of the topics is deleted, instead of waiting for a leader.
-  private Site abandoningWithout(List<TopicDefinition> topics) {
-    List<String> names = topics.stream().map(TopicDefinition::name).toList();
-    Predicate<Topology> lacksOne =
-        cluster ->
-            !topics.stream()
-                .allMatch(
-                    each ->
-                        cluster.topic(each.name()) instanceof Topology.Topic found
-                            && found.id().equals(each.topicId()));
+  private Site abandoningWithout(Map<String, Uuid> topics) {
+    List<String> names = List.copyOf(topics.keySet());
+    Predicate<Topology> lacksOne = cluster -> !idsOf(cluster).equals(topics);
     return new Site(
         endpoint.abandoningIf(names, lacksOne),
         connect.andThen(further -> further.abandoningIf(names, lacksOne)),
         holder,
         notes);
+  }
+
+  private Map<String, Uuid> topicIds() {
+    return idsOf(endpoint.describe());
+  }
+
+  private static Map<String, Uuid> idsOf(Topology cluster) {
+    Map<String, Uuid> ids = new TreeMap<>();
+    cluster.topics().values().forEach(topic -> ids.put(topic.name(), topic.id()));
+    return ids;
   }
 
   /// The topics that a standby copies, if they are selected.
