@@ -42,9 +42,13 @@ final class StatePieces {
     List<Event> changes = new ArrayList<>();
     for (var each :
         image.configs().subMap(ConfigResource.ALL_BROKERS, ConfigResource.group("")).entrySet()) {
-      for (String name : each.getValue().keySet()) {
+      for (var config : each.getValue().entrySet()) {
+        String name = config.getKey();
         ConfigKey key = configs.catalogue().broker(name);
-        if (key == null || key.sensitive() || !each.getKey().equals(ConfigResource.ALL_BROKERS)) {
+        if (key == null
+            || key.sensitive()
+            || configs.ignores(name, config.getValue())
+            || !each.getKey().equals(ConfigResource.ALL_BROKERS)) {
           changes.add(ImageEvents.config(each.getKey(), name, null));
         }
       }

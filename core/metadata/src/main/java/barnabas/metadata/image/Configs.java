@@ -72,9 +72,26 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
   public SortedMap<String, String> inForce(ClusterImage image) {
     SortedMap<String, String> values = new TreeMap<>(fixed);
     Dynamic dynamic = dynamic(image);
-    values.putAll(dynamic.all());
-    values.putAll(dynamic.one());
+    for (Map<String, String> stored : List.of(dynamic.all(), dynamic.one())) {
+      stored.forEach(
+          (name, value) -> {
+            if (!ignores(name, value)) {
+              values.put(name, value);
+            }
+          });
+    }
     return values;
+  }
+
+  /// Whether a stored dynamic config of brokers counts as not set. A release that does not know a
+  /// key stores it unchecked, usually with an empty value, and a later release may know the key.
+  public boolean ignores(String name, String value) {
+    ConfigKey key = catalogue.broker(name);
+    return key != null && (key.scope() == ConfigKey.Scope.FIXED || key.fault(value) != null);
+  }
+
+  private @Nullable String valueIn(Map<String, String> stored, String name) {
+    return stored.get(name) instanceof String value && !ignores(name, value) ? value : null;
   }
 
   /// The value of one of this broker's keys that is a whole number.
@@ -133,7 +150,8 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     return (int) Math.max(least, Math.min(most, Long.parseLong(group(image, groupId, name))));
   }
 
-  /// The dynamic configs of this broker and of all brokers, looked up once for many keys.
+  /// The stored configs of this broker and of all brokers, looked up once for many keys. They
+  /// include those that [#ignores] tells.
   public record Dynamic(Map<String, String> one, Map<String, String> all) {}
 
   public Dynamic dynamic(ClusterImage image) {
@@ -162,11 +180,11 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
   }
 
   private @Nullable String set(Dynamic dynamic, String name) {
-    String one = dynamic.one().get(name);
+    String one = valueIn(dynamic.one(), name);
     if (one != null) {
       return one;
     }
-    String all = dynamic.all().get(name);
+    String all = valueIn(dynamic.all(), name);
     return all != null ? all : fixed.get(name);
   }
 
@@ -280,7 +298,7 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
               .toList();
       entries.add(entry(brokerKey(name), synonyms, false));
     }
-    entries.removeIf(each -> isHiddenState(each.key().name()));
+    entries.removeIf(each -> each.synonyms().isEmpty() || isHiddenState(each.key().name()));
     return entries;
   }
 
@@ -321,11 +339,11 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
   /// The sources that set a broker key, in order of precedence.
   private List<Synonym> brokerSynonyms(ClusterImage image, int brokerId, String name) {
     List<Synonym> set = new ArrayList<>(2);
-    String own = image.configs(ConfigResource.broker(brokerId)).get(name);
+    String own = valueIn(image.configs(ConfigResource.broker(brokerId)), name);
     if (own != null) {
       set.add(new Synonym(name, own, Source.BROKER));
     }
-    String all = image.configs(ConfigResource.ALL_BROKERS).get(name);
+    String all = valueIn(image.configs(ConfigResource.ALL_BROKERS), name);
     if (all != null) {
       set.add(new Synonym(name, all, Source.ALL_BROKERS));
     }
@@ -344,8 +362,9 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
   }
 
   /// A dynamic `max.partitions` precedes a broker's static or default limit, if it raises it.
-  private static void raiseReplicaLimit(ClusterImage image, List<Synonym> set) {
-    if (image.configs(ConfigResource.ALL_BROKERS).get("max.partitions") instanceof String wanted) {
+  private void raiseReplicaLimit(ClusterImage image, List<Synonym> set) {
+    if (valueIn(image.configs(ConfigResource.ALL_BROKERS), "max.partitions")
+        instanceof String wanted) {
       long limit = Long.parseLong(Objects.requireNonNull(set.getFirst().value()).strip());
       long raised = raisedReplicaLimit(limit, wanted);
       if (raised > limit) {

@@ -15,6 +15,7 @@ import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.ConfigReview;
 import barnabas.metadata.config.ConfigType;
 import barnabas.metadata.config.InternalTopic;
+import barnabas.metadata.schema.Event;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,34 @@ class ConfigsTest {
 
     assertThat(names).hasSizeGreaterThan(30);
     assertThat(CATALOGUE.topicKeys().keySet()).containsAll(names);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', ''", "'', 1", "1 day, ''", "-7, 1"})
+  void aStoredValueThatItsKeyRefusesCountsAsNotSet(String value, String broker) {
+    Configs configs = rulings.configs;
+    ClusterImage clean = rulings.image;
+    var resource = new ConfigResource(ConfigResource.Kind.BROKER, broker);
+    List<Event> events =
+        CATALOGUE.brokerKeys().stream()
+            .filter(key -> key.scope() == ConfigKey.Scope.FIXED || key.fault(value) != null)
+            .<Event>map(key -> ImageEvents.config(resource, key.name(), value))
+            .toList();
+
+    ClusterImage stored = clean.with(events);
+
+    assertThat(stored.configs(resource))
+        .containsKeys("remote.log.delete.delay.ms", "log.retention.hold.max.ms");
+    assertThat(configs.inForce(stored)).isEqualTo(configs.inForce(clean));
+    assertThat(configs.describeAllBrokers(stored)).isEmpty();
+    for (String name : stored.configs(resource).keySet()) {
+      assertThat(configs.find(stored, name)).as(name).isEqualTo(configs.find(clean, name));
+    }
+    for (String name : CATALOGUE.topicKeys().keySet()) {
+      assertThat(configs.topic(stored, Map.of(), name))
+          .as(name)
+          .isEqualTo(configs.topic(clean, Map.of(), name));
+    }
   }
 
   @Test

@@ -17,8 +17,11 @@ import barnabas.sockets.ProcessHeap;
 import barnabas.world.Loop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +38,7 @@ public final class LiveSettings {
   private final Configs configs;
   private final LiveSecurity security;
   private final HeapMonitor heap;
+  private final Set<String> warnedKeys = new TreeSet<>();
   private SortedMap<String, String> inForce;
 
   private LiveSettings(
@@ -76,12 +80,26 @@ public final class LiveSettings {
   private void changed(ClusterImage image) {
     SortedMap<String, String> before = inForce;
     inForce = configs.inForce(image);
+    warnOfIgnored(configs.dynamic(image));
     security.apply(image.configs(ConfigResource.broker(settings.nodeId())));
     if (limitsDiffer(before)) {
       limitConnections();
     }
     if (differs(before, "log.cleaner.")) {
       configureCleaner();
+    }
+  }
+
+  private void warnOfIgnored(Configs.Dynamic dynamic) {
+    for (Map<String, String> stored : List.of(dynamic.all(), dynamic.one())) {
+      stored.forEach(
+          (name, value) -> {
+            if (configs.ignores(name, value) && warnedKeys.add(name)) {
+              LOG.warn(
+                  "the dynamic config {} has no effect, because it was set while a node ran a release without that key; delete it with 'configs delete', and set it again",
+                  name);
+            }
+          });
     }
   }
 
