@@ -8,6 +8,7 @@ import barnabas.schemas.data.ReadReport;
 import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -74,6 +75,24 @@ public final class SchemaMerge {
   /// The name of the field whose values a column has.
   public static String fieldOf(NestedField column) {
     return requireNonNullElse(fieldInComment(column, _ -> false), column.name());
+  }
+
+  /// A field that has a column in `before`, and gets a further one in `after`; else null.
+  public static @Nullable String fieldWithFurtherColumn(
+      org.apache.iceberg.Schema before, Type after) {
+    if (!after.isNestedType()) {
+      return null;
+    }
+    Set<String> fields = new HashSet<>();
+    for (NestedField column : after.asNestedType().fields()) {
+      boolean isFurther = !isReserved(column.name()) && !fields.add(fieldOf(column));
+      if (isFurther && before.findField(column.fieldId()) == null) {
+        return fieldOf(column);
+      } else if (fieldWithFurtherColumn(before, column.type()) instanceof String nested) {
+        return nested;
+      }
+    }
+    return null;
   }
 
   static boolean isUsableName(String field) {

@@ -1,7 +1,9 @@
 package barnabas.tables.writer;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.record.Record;
 import barnabas.tables.columns.Row;
+import barnabas.tables.columns.SchemaMerge;
 import barnabas.tables.files.KeyIndex;
 import barnabas.tables.files.PinnedTable;
 import barnabas.tables.files.RowFiles;
@@ -57,12 +59,24 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
       errors.add(partition, record, reason, mapped.heapBytes());
     } else if (mapped.row() instanceof Row row) {
       if (mapped.schema() != rows.schema()) {
+        requireReadableByRelease04(mapped.schema());
         rows.changeSchema(mapped.schema());
         mapper.useColumns(rows.schema(), table.metadata().lastColumnId());
         schemaChanges++;
       }
       rows.write(row, mapped.heapBytes(), placement);
       warning = mapped.warning() == null ? warning : mapped.warning();
+    }
+  }
+
+  /// That release writes a field only to its last column, and rejects records of the earlier type.
+  private void requireReadableByRelease04(org.apache.iceberg.Schema next) {
+    if (!config.isFinalized()
+        && SchemaMerge.fieldWithFurtherColumn(rows.schema(), next.asStruct())
+            instanceof String field) {
+      throw new ToolFailure(
+          "the field %s has a new type and needs a further column, which release 0.4 would use wrongly; the table continues when you finalize the upgrade"
+              .formatted(field));
     }
   }
 

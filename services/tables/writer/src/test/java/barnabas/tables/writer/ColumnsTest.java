@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.schemas.format.SchemaType;
 import barnabas.tables.catalog.TableStatus;
+import barnabas.tables.catalog.WriterOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Schemas become columns, and no value is changed on its way.
 @Tag("slow")
@@ -29,6 +32,30 @@ class ColumnsTest {
   @BeforeAll
   static void start() throws IOException {
     rig = new TableRig(folder);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '¦',
+      quoteCharacter = '"',
+      value = {
+        "'long' ¦ 1 ¦ 'string' ¦ 'a'",
+        "'long' ¦ 1 ¦ 'double' ¦ 1.5",
+        "{'type':'array','items':{'type':'record','name':'i','fields':[{'name':'m','type':'long'}]}} ¦ [] ¦ {'type':'array','items':{'type':'record','name':'i','fields':[{'name':'m','type':'string'}]}} ¦ []"
+      })
+  void aFurtherColumnWaitsUntilTheUpgradeIsFinalized(
+      String type, String value, String laterType, String laterValue) {
+    var topic = rig.topic(WriterOptions.FINALIZED + "=false");
+    topic.send(SchemaType.AVRO, record("n", type), "{'n':%s}".formatted(value));
+    topic.send(SchemaType.AVRO, record("n", type, "N", "'int'"), "{'n':%s,'N':1}".formatted(value));
+    List<String> columns = topic.write().columns();
+    topic.send(SchemaType.AVRO, record("n", laterType), "{'n':%s}".formatted(laterValue));
+
+    assertThat(topic.run(topic.writer).reason()).contains("a further column", "finalize");
+    assertThat(topic.columns()).isEqualTo(columns);
+
+    topic.configs.put(WriterOptions.FINALIZED, "true");
+    assertThat(topic.write().rows()).hasSize(3);
   }
 
   @Test
