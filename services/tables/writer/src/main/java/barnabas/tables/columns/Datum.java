@@ -131,7 +131,8 @@ public record Datum(Schema schema, @Nullable Object value) {
           .arrayNode()
           .addAll(schema.fields().stream().map(each -> field(each.name()).json()).toList());
     }
-    Object plain = Primitives.of(schema) instanceof Column column ? column.convert(value) : value;
+    Object plain =
+        Primitives.ofKey(schema) instanceof Column column ? column.convert(value) : value;
     return nodes.pojoNode(plain instanceof BigDecimal number ? number.stripTrailingZeros() : plain);
   }
 

@@ -31,8 +31,8 @@ final class Primitives {
   /// Null for a struct, an array or a map.
   static @Nullable Column of(Schema schema) {
     Map<String, String> parameters = requireNonNullElse(schema.parameters(), Map.of());
-    String name = parameters.getOrDefault(DataCodec.LOGICAL_TYPE, String.valueOf(schema.name()));
-    if (TimeColumns.of(name) instanceof Column time) {
+    String name = logicalType(schema);
+    if (TimeColumns.of(name, false) instanceof Column time) {
       return time;
     } else if (name.equals(Decimal.LOGICAL_NAME)) {
       return decimal(parameters);
@@ -62,6 +62,16 @@ final class Primitives {
       case BYTES -> new Column(Types.BinaryType.get(), it -> ByteBuffer.wrap((byte[]) it));
       case ARRAY, MAP, STRUCT -> null;
     };
+  }
+
+  /// As [#of], for a part of a row's key.
+  static @Nullable Column ofKey(Schema schema) {
+    return TimeColumns.of(logicalType(schema), true) instanceof Column time ? time : of(schema);
+  }
+
+  private static String logicalType(Schema schema) {
+    Map<String, String> parameters = requireNonNullElse(schema.parameters(), Map.of());
+    return parameters.getOrDefault(DataCodec.LOGICAL_TYPE, String.valueOf(schema.name()));
   }
 
   /// The same values for an existing column, which is widened if Iceberg allows that. Null unless

@@ -4,6 +4,7 @@ import barnabas.schemas.data.ReadReport;
 import barnabas.schemas.format.PlainValues;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -30,20 +31,24 @@ final class TimeColumns {
   private TimeColumns() {}
 
   /// Null for another logical type.
-  static @Nullable Column of(String name) {
+  ///
+  /// @param isKey whether a time keeps its count also outside of the years 1 to 9999, so that
+  ///   different keys stay different, and equal to those that release 0.4 has stored
+  static @Nullable Column of(String name, boolean isKey) {
     return switch (name.replace("io.debezium.time.", "debezium ")) {
       case Date.LOGICAL_NAME, "debezium Date", "debezium IsoDate" ->
-          new Column(Types.DateType.get(), TimeColumns::days);
+          new Column(Types.DateType.get(), isKey ? TimeColumns::daysInKey : TimeColumns::days);
       case Time.LOGICAL_NAME, "debezium IsoTime" -> time(1_000, true);
       case "debezium Time" -> time(1_000, false);
       case "time-micros" -> time(1, true);
       case "debezium MicroTime" -> time(1, false);
-      case Timestamp.LOGICAL_NAME, "debezium ZonedTimestamp" -> timestamp(true, ChronoUnit.MILLIS);
-      case "timestamp-micros" -> timestamp(true, ChronoUnit.MICROS);
+      case Timestamp.LOGICAL_NAME, "debezium ZonedTimestamp" ->
+          timestamp(true, ChronoUnit.MILLIS, isKey);
+      case "timestamp-micros" -> timestamp(true, ChronoUnit.MICROS, isKey);
       case "local-timestamp-millis", "debezium Timestamp", "debezium IsoTimestamp" ->
-          timestamp(false, ChronoUnit.MILLIS);
+          timestamp(false, ChronoUnit.MILLIS, isKey);
       case "local-timestamp-micros", "debezium MicroTimestamp" ->
-          timestamp(false, ChronoUnit.MICROS);
+          timestamp(false, ChronoUnit.MICROS, isKey);
       default -> null;
     };
   }
@@ -61,6 +66,15 @@ final class TimeColumns {
       ReadReport.noteLoss("the date " + time + " has a time of day");
     }
     return (int) Math.floorDiv(micros(time), DAY_MICROS);
+  }
+
+  private static Object daysInKey(Object value) {
+    return switch (value) {
+      case String text when PlainValues.infinity(text) != 0 -> days(text);
+      case String text -> LocalDate.ofInstant(PlainValues.date(text), ZoneOffset.UTC).toEpochDay();
+      case Number days -> days;
+      default -> Math.floorDiv(count(value), DAY_MICROS / 1_000);
+    };
   }
 
   /// Text, since Spark refuses a whole table that has Iceberg's `time`.
@@ -85,18 +99,31 @@ final class TimeColumns {
         });
   }
 
-  private static Column timestamp(boolean zoned, ChronoUnit unit) {
+  private static Column timestamp(boolean zoned, ChronoUnit unit, boolean isKey) {
     return new Column(
         zoned ? Types.TimestampType.withZone() : Types.TimestampType.withoutZone(),
         value ->
-            micros(
-                intoYears(
-                    switch (value) {
-                      case Object _ when infinity(value, unit) instanceof Instant end -> end;
-                      case String text -> PlainValues.timestamp(text, ZoneOffset.UTC);
-                      case Instant time -> time;
-                      default -> Instant.EPOCH.plus(count(value), unit);
-                    })));
+            isKey && hasMicros(value, unit)
+                ? anyMicros(instant(value, unit))
+                : micros(
+                    intoYears(
+                        infinity(value, unit) instanceof Instant end
+                            ? end
+                            : instant(value, unit))));
+  }
+
+  private static Instant instant(Object value, ChronoUnit unit) {
+    return switch (value) {
+      case String text -> PlainValues.timestamp(text, ZoneOffset.UTC);
+      case Instant time -> time;
+      default -> Instant.EPOCH.plus(count(value), unit);
+    };
+  }
+
+  /// Whether a timestamp's microseconds since 1970 fit in a `long`.
+  private static boolean hasMicros(Object value, ChronoUnit unit) {
+    return !(value instanceof String text && PlainValues.infinity(text) != 0)
+        && Math.abs(instant(value, unit).getEpochSecond()) < Long.MAX_VALUE / 1_000_000;
   }
 
   /// The last or the first time that readers can show, for an infinite value. Null for others.
@@ -127,11 +154,16 @@ final class TimeColumns {
     return end;
   }
 
-  /// Cuts further digits, which the clocks of Go and Java give to each timestamp.
   private static long micros(Instant time) {
     if (time.isBefore(FIRST) || time.isAfter(LAST)) {
       throw new DataException(time + " is not in the years 1 to 9999");
-    } else if (time.getNano() % 1_000 != 0) {
+    }
+    return anyMicros(time);
+  }
+
+  /// Cuts further digits, which the clocks of Go and Java give to each timestamp.
+  private static long anyMicros(Instant time) {
+    if (time.getNano() % 1_000 != 0) {
       ReadReport.noteUnselected();
     }
     return Math.addExact(

@@ -49,6 +49,10 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
   public void add(int partition, Record record) {
     RowMapper.Mapped mapped = mapper.map(partition, record);
     String reason = mapped.rejection(config);
+    // Before any change, since the round's earlier records are committed.
+    if (reason == null && mapped.row() != null && mapped.schema() != rows.schema()) {
+      requireReadableByRelease04(mapped.schema());
+    }
     // Also a rejected record outdates its key's row, which a table that starts after compaction
     // would lack.
     RowFiles.Placement placement =
@@ -59,7 +63,6 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
       errors.add(partition, record, reason, mapped.heapBytes());
     } else if (mapped.row() instanceof Row row) {
       if (mapped.schema() != rows.schema()) {
-        requireReadableByRelease04(mapped.schema());
         rows.changeSchema(mapped.schema());
         mapper.useColumns(rows.schema(), table.metadata().lastColumnId());
         schemaChanges++;

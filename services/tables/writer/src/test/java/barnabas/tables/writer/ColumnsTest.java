@@ -59,6 +59,20 @@ class ColumnsTest {
   }
 
   @Test
+  void aKeyKeepsItsRowWhileItsUpdateWaitsForAFurtherColumn() {
+    var topic = rig.topic(WriterOptions.FINALIZED + "=false", "iceberg.mode=upsert");
+    String value =
+        "{'schema':{'type':'struct','fields':[{'field':'n','type':'%s'}]},'payload':{'n':%s}}";
+    topic.send("a", value.formatted("int64", 1));
+    topic.write();
+    topic.send("b", value.formatted("int64", 2));
+    topic.send("a", value.formatted("string", "'x'"));
+
+    assertThat(topic.run(topic.writer).reason()).contains("finalize");
+    assertThat(topic.rows()).containsExactly("1", "2");
+  }
+
+  @Test
   void newVersionsAddAndWidenColumns() throws IOException {
     var topic = rig.topic();
     topic.send(SchemaType.AVRO, record("n", "'int'", "f", "'float'"), "{'n':1,'f':0.5}");
