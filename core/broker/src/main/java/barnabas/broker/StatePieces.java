@@ -47,7 +47,7 @@ final class StatePieces {
         ConfigKey key = configs.catalogue().broker(name);
         if (key == null
             || key.sensitive()
-            || configs.ignores(name, config.getValue())
+            || configs.catalogue().ignores(name, config.getValue())
             || !each.getKey().equals(ConfigResource.ALL_BROKERS)) {
           changes.add(ImageEvents.config(each.getKey(), name, null));
         }

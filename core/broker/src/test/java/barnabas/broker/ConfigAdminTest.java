@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import barnabas.broker.session.SessionLimits;
+import barnabas.metadata.image.Features;
+import barnabas.metadata.image.StandbyState;
+import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.AlterConfigsRequest;
 import barnabas.wire.AlterConfigsResponse;
@@ -44,6 +47,17 @@ class ConfigAdminTest {
     node = new OneNode(new SimWorld(1));
     node.createTopic("a", 1);
     caller = node.caller();
+  }
+
+  @Test
+  void aBrokerKeepsTheStandbyStateFromAControllerThatMayNotKnowIt() {
+    var old = new Nodes(new SimWorld(1, SimTuning.CALM), 1, 1, Map.of(Features.LEVEL_MAX_KEY, "6"));
+    old.createTopic("a", 1);
+    var request = Requests.alterConfig(BROKER, "", StandbyState.KEY, "x");
+
+    var response = old.caller(1).call(request, 1, IncrementalAlterConfigsResponse.class);
+
+    assertThat(response.responses().getFirst().errorMessage()).contains("finalize");
   }
 
   @Test

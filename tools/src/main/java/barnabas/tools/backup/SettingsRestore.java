@@ -4,6 +4,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.Topology;
 import barnabas.client.UserAdmin;
+import barnabas.metadata.config.ConfigCatalogue;
 import barnabas.metadata.image.Configs;
 import barnabas.tools.transfer.ClusterSettings;
 import barnabas.tools.transfer.Endpoint;
@@ -30,6 +31,13 @@ record SettingsRestore(
 
   /// The configs that start Connect and SQL, which must find their topics complete.
   static final Set<String> SERVICE_KEYS = Set.of("connect.plugins", SQL_NODE);
+
+  /// A backup of an earlier release may have configs that no broker would accept.
+  SettingsRestore {
+    ConfigCatalogue catalogue = ConfigCatalogue.load();
+    clusterConfigs = new TreeMap<>(clusterConfigs);
+    clusterConfigs.entrySet().removeIf(each -> catalogue.ignores(each.getKey(), each.getValue()));
+  }
 
   /// Users and configs that the target has stay as they are.
   void restore() {

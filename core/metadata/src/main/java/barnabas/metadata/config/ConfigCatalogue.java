@@ -90,6 +90,13 @@ public final class ConfigCatalogue {
         : null;
   }
 
+  /// Whether a stored dynamic config of brokers counts as not set. A release that does not know a
+  /// key stores it unchecked, usually with an empty value, and a later release may know the key.
+  public boolean ignores(String name, String value) {
+    ConfigKey key = broker(name);
+    return key != null && (key.scope() == ConfigKey.Scope.FIXED || key.fault(value) != null);
+  }
+
   private @Nullable ConfigKey ofListener(String name) {
     for (var each : brokerLines.entrySet()) {
       if (isOfListeners(each.getKey()) && name.endsWith("." + each.getKey())) {

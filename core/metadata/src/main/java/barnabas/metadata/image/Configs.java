@@ -75,7 +75,7 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     for (Map<String, String> stored : List.of(dynamic.all(), dynamic.one())) {
       stored.forEach(
           (name, value) -> {
-            if (!ignores(name, value)) {
+            if (!catalogue.ignores(name, value)) {
               values.put(name, value);
             }
           });
@@ -83,15 +83,10 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
     return values;
   }
 
-  /// Whether a stored dynamic config of brokers counts as not set. A release that does not know a
-  /// key stores it unchecked, usually with an empty value, and a later release may know the key.
-  public boolean ignores(String name, String value) {
-    ConfigKey key = catalogue.broker(name);
-    return key != null && (key.scope() == ConfigKey.Scope.FIXED || key.fault(value) != null);
-  }
-
   private @Nullable String valueIn(Map<String, String> stored, String name) {
-    return stored.get(name) instanceof String value && !ignores(name, value) ? value : null;
+    return stored.get(name) instanceof String value && !catalogue.ignores(name, value)
+        ? value
+        : null;
   }
 
   /// The value of one of this broker's keys that is a whole number.
@@ -151,7 +146,7 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
   }
 
   /// The stored configs of this broker and of all brokers, looked up once for many keys. They
-  /// include those that [#ignores] tells.
+  /// include those that the catalogue [ignores][ConfigCatalogue#ignores].
   public record Dynamic(Map<String, String> one, Map<String, String> all) {}
 
   public Dynamic dynamic(ClusterImage image) {

@@ -94,7 +94,7 @@ public final class LiveSettings {
     for (Map<String, String> stored : List.of(dynamic.all(), dynamic.one())) {
       stored.forEach(
           (name, value) -> {
-            if (configs.ignores(name, value) && warnedKeys.add(name)) {
+            if (configs.catalogue().ignores(name, value) && warnedKeys.add(name)) {
               LOG.warn(
                   "the dynamic config {} has no effect, because it was set while a node ran a release without that key; delete it with 'configs delete', and set it again",
                   name);

@@ -16,6 +16,7 @@ import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Cordons;
 import barnabas.metadata.image.Features;
+import barnabas.metadata.image.StandbyState;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Disk;
 import java.util.ArrayList;
@@ -75,6 +76,10 @@ final class ConfigChanges {
         && !Features.reached(parts.image(), Features.TELEMETRY_LEVEL)) {
       // An older controller could not decode the command.
       settle(type, name, Features.check(parts.image(), Features.TELEMETRY_LEVEL, "A subscription"));
+    } else if (operations.stream().anyMatch(each -> each.key().equals(StandbyState.KEY))
+        && !Features.reached(parts.image(), Features.STANDBY_LEVEL)) {
+      // An older controller would store it unchecked.
+      settle(type, name, Features.check(parts.image(), Features.STANDBY_LEVEL, StandbyState.KEY));
     } else if (kind == ConfigResource.Kind.BROKER) {
       addBroker(type, name, operations.stream().map(this::toStore).toList());
     } else {
