@@ -139,6 +139,9 @@ public final class Features {
   /// From this level on, a cluster may have a [StandbyState].
   public static final short STANDBY_LEVEL = 7;
 
+  /// From this level on, SQL stores language version 5.
+  public static final short SQL_LITERALS_LEVEL = 7;
+
   /// The features that need [#GROUP_TYPES_LEVEL], and are enabled with it.
   private static final List<Feature> GROUP_TYPES =
       List.of(

@@ -8,6 +8,7 @@ import barnabas.sql.syntax.Expression.Operator;
 import barnabas.sql.syntax.Expression.StructOf;
 import barnabas.sql.type.Casts;
 import barnabas.sql.type.Field;
+import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import barnabas.sql.type.SqlType.Decimal;
@@ -24,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 
 /// ksqlDB's coercion rules for literals: a number or boolean can become a STRING, and a string
 /// literal can be parsed as another type.
-public final class Coercion {
+///
+/// @param language decides which forms of times and numbers a string may have
+public record Coercion(Language language) {
   /// On either side of the point. A number with more is a DOUBLE.
   private static final int DIGITS_MAX = 100;
-
-  private Coercion() {}
 
   /// The type that the literals of a list follow: that of its first value that is no literal, or
   /// else that of its first literal.
@@ -43,7 +44,7 @@ public final class Coercion {
   }
 
   /// The values, with each literal [#beside] the lead.
-  static List<TypedExpression> follow(
+  List<TypedExpression> follow(
       List<Expression> expressions, List<TypedExpression> values, SqlType lead) {
     return IntStream.range(0, values.size())
         .mapToObj(
@@ -56,7 +57,7 @@ public final class Coercion {
 
   /// A literal beside a value of a type. A number in quotes keeps all its digits, so its type may
   /// be wider.
-  public static Literal beside(Literal literal, SqlType type) {
+  public Literal beside(Literal literal, SqlType type) {
     BigDecimal number =
         literal.value() instanceof String text && type.isNumber() && type != Simple.DOUBLE
             ? number(text.strip())
@@ -65,12 +66,12 @@ public final class Coercion {
   }
 
   /// An expression whose literals have the types that their places in a type ask for, if they can.
-  public static Expression into(Expression expression, SqlType type) {
-    return convert(expression, type, Coercion::as);
+  public Expression into(Expression expression, SqlType type) {
+    return convert(expression, type, this::as);
   }
 
   /// As [#into], and a number also becomes a DECIMAL that holds all its digits.
-  public static Expression assigned(Expression expression, SqlType type) {
+  public Expression assigned(Expression expression, SqlType type) {
     return convert(
         expression,
         type,
@@ -134,7 +135,7 @@ public final class Coercion {
     return new TypedExpression(literal.type(), _ -> literal.value());
   }
 
-  private static Literal as(Literal literal, SqlType type) {
+  private Literal as(Literal literal, SqlType type) {
     if (literal.value() instanceof String text && type != Simple.NULL && Types.isOrdered(type)) {
       return new Literal(read(text, type), type);
     }
@@ -144,13 +145,15 @@ public final class Coercion {
   }
 
   /// As a BIGINT such as ROWTIME, a time is its milliseconds.
-  private static Object read(String text, SqlType type) {
+  private Object read(String text, SqlType type) {
     Object value =
         type == Simple.BIGINT && text.strip().indexOf('-') > 0
-            ? ((Instant) Casts.parse(text, Simple.TIMESTAMP)).toEpochMilli()
-            : Casts.parse(text, type);
+            ? ((Instant) Casts.parse(text, Simple.TIMESTAMP, language)).toEpochMilli()
+            : Casts.parse(text, type, language);
     // pgJDBC's simple mode writes such a string. PostgreSQL ignores its zone, and a CAST does not.
-    if (type == Simple.TIME && PlainValues.isTimeOutsideUtc(text)) {
+    if (type == Simple.TIME
+        && language.isAtLeast(Language.V5)
+        && PlainValues.isTimeOutsideUtc(text)) {
       throw SqlRefusal.invalid(
           "The TIME '%s' has a zone. Leave the zone out, or write CAST('%<s' AS TIME) for that time in UTC."
               .formatted(text.strip()));

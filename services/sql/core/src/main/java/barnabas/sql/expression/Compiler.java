@@ -114,8 +114,12 @@ public record Compiler(
             each ->
                 each.equals(lead)
                     ? typed
-                    : compile(Coercion.convert(each, typed.type(), Coercion::beside)))
+                    : compile(Coercion.convert(each, typed.type(), coercion()::beside)))
         .toList();
+  }
+
+  public Coercion coercion() {
+    return new Coercion(language);
   }
 
   /// TRUE for none.
@@ -148,7 +152,7 @@ public record Compiler(
             ? compileAlike(call.arguments())
             : compile(call.arguments());
     if (OF_ALIKE.contains(call.function())) {
-      given = Coercion.follow(call.arguments(), given, Coercion.lead(call.arguments(), given));
+      given = coercion().follow(call.arguments(), given, Coercion.lead(call.arguments(), given));
     }
     Scalar scalar = Functions.scalar(call.function(), arguments(call, given), language);
     List<TypedExpression> arguments = cast(given, scalar.parameters());
@@ -191,7 +195,7 @@ public record Compiler(
 
   /// An expression as a value of a type, which its literals take if they can.
   TypedExpression compileAs(Expression expression, SqlType type, String what) {
-    return compile(Coercion.into(expression, type)).require(type, what);
+    return compile(coercion().into(expression, type)).require(type, what);
   }
 
   public static List<Argument> arguments(Call call, List<TypedExpression> given) {

@@ -136,7 +136,7 @@ record Operators(Compiler compiler, List<Expression> operands) {
             .filter(each -> literals || each.isTime())
             .findFirst()
             .orElse(lead);
-    List<TypedExpression> all = new ArrayList<>(Coercion.follow(operands, given, type));
+    List<TypedExpression> all = new ArrayList<>(compiler.coercion().follow(operands, given, type));
     boolean timestamps = all.stream().anyMatch(each -> each.type() == Simple.TIMESTAMP);
     for (int i = 0; i < all.size(); i++) {
       TypedExpression one = all.get(i);
@@ -153,7 +153,7 @@ record Operators(Compiler compiler, List<Expression> operands) {
   private List<TypedExpression> alike(List<Expression> expressions, String what) {
     List<TypedExpression> given = compiler.compileAlike(expressions);
     return inCommonType(
-        Coercion.follow(expressions, given, Coercion.lead(expressions, given)), what);
+        compiler.coercion().follow(expressions, given, Coercion.lead(expressions, given)), what);
   }
 
   private static List<TypedExpression> inCommonType(List<TypedExpression> values, String what) {

@@ -1,6 +1,5 @@
 package barnabas.sql.plan;
 
-import barnabas.sql.expression.Coercion;
 import barnabas.sql.expression.Compiler;
 import barnabas.sql.expression.Scope;
 import barnabas.sql.expression.TypedExpression;
@@ -127,12 +126,12 @@ final class Bounds {
                         && call.function().matches("RANDOM|UUID")))) {
       return null;
     }
+    var compiler = new Compiler(Scope.EMPTY);
     TypedExpression typed =
-        new Compiler(Scope.EMPTY)
-            .compile(
-                expression instanceof Expression.Literal literal
-                    ? Coercion.beside(literal, type)
-                    : expression);
+        compiler.compile(
+            expression instanceof Expression.Literal literal
+                ? compiler.coercion().beside(literal, type)
+                : expression);
     if (typed.type() == SqlType.Simple.TIMESTAMP && type == SqlType.Simple.BIGINT) {
       typed = typed.then(type, time -> ((Instant) time).toEpochMilli());
     }

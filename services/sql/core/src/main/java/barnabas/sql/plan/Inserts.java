@@ -3,7 +3,6 @@ package barnabas.sql.plan;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.client.ProducerRecord;
-import barnabas.sql.expression.Coercion;
 import barnabas.sql.expression.Compiler;
 import barnabas.sql.expression.HeapSizes;
 import barnabas.sql.expression.MemoryQuota;
@@ -192,7 +191,7 @@ public final class Inserts {
   private static @Nullable Object value(Expression expression, Column column) {
     var compiler = new Compiler(Scope.EMPTY);
     String what = "The column " + Field.shown(column.name());
-    TypedExpression typed = compiler.compile(Coercion.into(expression, column.type()));
+    TypedExpression typed = compiler.compile(compiler.coercion().into(expression, column.type()));
     typed =
         fits(typed.type(), column.type())
             ? typed.as(column.type())

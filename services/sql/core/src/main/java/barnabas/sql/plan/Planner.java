@@ -330,7 +330,7 @@ public final class Planner {
     return Types.widens(columns.get(index).type(), type) || !flow.language().isAtLeast(Language.V4)
         ? values.get(index)
         : new Compiler(relation.scope(), flow.language())
-            .compile(Coercion.assigned(expressions.get(index), type));
+            .compile(new Coercion(flow.language()).assigned(expressions.get(index), type));
   }
 
   /// One evaluator for each column of the sink.

@@ -49,7 +49,7 @@ final class Projection {
         case Select.Single single -> add(single);
         case Select.All all -> addAll(all.source(), windows);
         case Select.AllFields(Expression struct) ->
-            Compiler.fields(new Compiler(scope).compile(struct))
+            Compiler.fields(new Compiler(scope, language).compile(struct))
                 .forEach(
                     field ->
                         add(

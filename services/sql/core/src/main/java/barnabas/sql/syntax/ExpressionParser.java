@@ -237,7 +237,7 @@ record ExpressionParser(Tokens tokens, TypeParser types) {
       return null;
     }
     SqlType type = types.type();
-    return new Literal(Casts.parse(tokens.string(), type), type);
+    return new Literal(Casts.parse(tokens.string(), type, tokens.language()), type);
   }
 
   private Expression assigned() {

@@ -32,6 +32,7 @@ public final class Topics implements AutoCloseable {
   private static final int LANGUAGE_2_LEVEL = 4;
 
   private static final int LANGUAGE_4_LEVEL = 6;
+  private static final int LANGUAGE_5_LEVEL = 7;
 
   private final Cluster cluster;
   private final Registry registry;
@@ -218,6 +219,9 @@ public final class Topics implements AutoCloseable {
             .mapToInt(feature -> feature.maxVersionLevel())
             .max()
             .orElse(0);
+    if (level >= LANGUAGE_5_LEVEL) {
+      return Language.V5;
+    }
     return level >= LANGUAGE_4_LEVEL
         ? Language.V4
         : level >= LANGUAGE_2_LEVEL ? Language.V3 : Language.V1;

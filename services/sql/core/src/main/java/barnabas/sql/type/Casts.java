@@ -78,22 +78,15 @@ public final class Casts {
   ///
   /// @throws SqlRefusal if the text is not a valid value
   public static Object parse(String text, SqlType to) {
-    String plain = text.strip();
+    return parse(text, to, Language.NEWEST);
+  }
+
+  /// Parses the text of a literal, in the forms that its statement's language version has.
+  ///
+  /// @throws SqlRefusal if the text is not a valid value
+  public static Object parse(String text, SqlType to, Language language) {
     try {
-      return switch (to) {
-        case Simple.STRING -> text;
-        case Simple.INTEGER -> Integer.valueOf(Math.toIntExact(PlainValues.whole(plain)));
-        case Simple.BIGINT -> Long.valueOf(PlainValues.whole(plain));
-        case Simple.DOUBLE -> PlainValues.real(plain);
-        case Simple.BOOLEAN -> truth(plain.toLowerCase(Locale.ROOT));
-        // Only a year with a sign can be after 9999 or before 0.
-        case SqlType _ when to.isTime() && !plain.startsWith("+") && !plain.startsWith("-") ->
-            time(plain, to);
-        case Simple.BYTES -> ByteBuffer.wrap(Base64.getDecoder().decode(plain));
-        case Decimal decimal when plain.length() <= 2 * Decimal.PRECISION_MAX ->
-            fit(PlainValues.number(plain), decimal);
-        default -> throw new IllegalArgumentException();
-      };
+      return language.isAtLeast(Language.V5) ? read(text, to) : Version4Literals.read(text, to);
     } catch (IllegalArgumentException | DateTimeException | ArithmeticException _) {
       String shown =
           text.length() > SHOWN_LETTERS_MAX ? text.substring(0, SHOWN_LETTERS_MAX) + "…" : text;
@@ -129,6 +122,24 @@ public final class Casts {
       }
     }
     throw SqlRefusal.invalid("Numeric field overflow: " + value + " does not fit " + type + ".");
+  }
+
+  static Object read(String text, SqlType to) {
+    String plain = text.strip();
+    return switch (to) {
+      case Simple.STRING -> text;
+      case Simple.INTEGER -> Integer.valueOf(Math.toIntExact(PlainValues.whole(plain)));
+      case Simple.BIGINT -> Long.valueOf(PlainValues.whole(plain));
+      case Simple.DOUBLE -> PlainValues.real(plain);
+      case Simple.BOOLEAN -> truth(plain.toLowerCase(Locale.ROOT));
+      // Only a year with a sign can be after 9999 or before 0.
+      case SqlType _ when to.isTime() && !plain.startsWith("+") && !plain.startsWith("-") ->
+          time(plain, to);
+      case Simple.BYTES -> ByteBuffer.wrap(Base64.getDecoder().decode(plain));
+      case Decimal decimal when plain.length() <= 2 * Decimal.PRECISION_MAX ->
+          fit(PlainValues.number(plain), decimal);
+      default -> throw new IllegalArgumentException();
+    };
   }
 
   private static Object number(Number number, SqlType to) {

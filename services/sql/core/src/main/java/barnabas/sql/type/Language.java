@@ -10,9 +10,11 @@ public enum Language {
   /// Joins with versioned tables, and has a stream time for each partition.
   V3("/* language 3 */ "),
   /// Partitions windowed results by their key alone, and has ksqlDB's columns in all joins.
-  V4("/* language 4 */ ");
+  V4("/* language 4 */ "),
+  /// Reads times and numbers in literals as a CAST does.
+  V5("/* language 5 */ ");
 
-  public static final Language NEWEST = V4;
+  public static final Language NEWEST = V5;
 
   private static final String PREFIX_START = "/* language ";
 

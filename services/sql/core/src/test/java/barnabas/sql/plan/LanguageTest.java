@@ -46,7 +46,7 @@ class LanguageTest {
   @Test
   void aStatementWithoutAVersionHasTheFirstAndOneOfALaterReleaseIsRefused() {
     assertThat(Sources.parse(RIDES).language()).isEqualTo(Language.V1);
-    assertThatThrownBy(() -> Sources.parse("/* language 5 */ " + RIDES))
+    assertThatThrownBy(() -> Sources.parse("/* language 6 */ " + RIDES))
         .hasMessageContaining("later release");
   }
 

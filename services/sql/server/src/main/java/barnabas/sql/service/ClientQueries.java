@@ -257,10 +257,15 @@ final class ClientQueries {
     if (select.joins().size() < 2 || isPlannable(select, sources)) {
       return select;
     }
-    return Parser.parse(text, catalog.types(), Language.V3) instanceof Select earlier
-            && isPlannable(earlier, sources)
-        ? earlier
-        : select;
+    try {
+      return Parser.parse(text, catalog.types(), Language.V3) instanceof Select earlier
+              && isPlannable(earlier, sources)
+          ? earlier
+          : select;
+    } catch (SqlRefusal _) {
+      // A literal that version 3 lacks must not hide the query's own fault.
+      return select;
+    }
   }
 
   private static boolean isPlannable(Select select, List<Source> sources) {

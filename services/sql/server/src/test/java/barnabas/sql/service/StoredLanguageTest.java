@@ -1,6 +1,7 @@
 package barnabas.sql.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.sql.engine.Job;
 import barnabas.sql.engine.QueryCounters;
@@ -39,17 +40,10 @@ class StoredLanguageTest {
     }
   }
 
-  /// The resource has the records that release 0.2 has stored for PETS and BY_NAME.
   @Test
   void definitionsOfRelease02KeepTheirOrderUntilTheyAreReplaced() throws IOException {
     try (var sql = new SqlFixture(Barnabas.builder().topic("pets").topic("BY_NAME").start())) {
-      Catalog.createCompacted(
-          new Topics(sql.cluster()), QueryCounters.TOPIC, QueryCounters.PARTITIONS, 1);
-      for (String line : Files.readAllLines(Path.of("src/test/resources/catalogue-0.2.txt"))) {
-        String[] keyAndValue = line.split("\t", 2);
-        sql.write(Catalog.TOPIC, keyAndValue[0], List.of(keyAndValue[1]));
-      }
-      sql.restart();
+      loadCatalogueOf02(sql);
       Job stored = sql.job();
 
       sql.run("INSERT INTO pets VALUES ('rex', 'lena', 3)");
@@ -97,6 +91,40 @@ class StoredLanguageTest {
 
       assertThat(Jobs.parse(sql.job()).select().language()).isEqualTo(Language.V3);
     }
+  }
+
+  @Test
+  void aStatementThatIsNotStoredHasTheNewestLiteralsAlsoOnAnOldStream() throws IOException {
+    try (var sql = new SqlFixture(Barnabas.builder().topic("pets").topic("BY_NAME").start())) {
+      loadCatalogueOf02(sql);
+
+      sql.run("INSERT INTO pets VALUES ('rex', 'lena', '3.0')");
+
+      assertThat(sql.results("SELECT age FROM pets WHERE ROWTIME > '2001-02-03 04:05 UTC'"))
+          .containsExactly("[3]");
+    }
+  }
+
+  @Test
+  void aNewFormOfLiteralDoesNotHideTheFaultOfAPushQueryWithSeveralJoins() {
+    try (var sql = new SqlFixture(Barnabas.start())) {
+      sql.run(PETS);
+      String query =
+          "SELECT DATE '2026/12/20', weight FROM pets a JOIN pets b WITHIN 1 HOUR ON a.age = b.age JOIN pets c WITHIN 1 HOUR ON a.age = c.age EMIT CHANGES";
+
+      assertThatThrownBy(() -> sql.run(query)).hasMessageContaining("WEIGHT");
+    }
+  }
+
+  /// The resource has the records that release 0.2 has stored for PETS and BY_NAME.
+  private static void loadCatalogueOf02(SqlFixture sql) throws IOException {
+    Catalog.createCompacted(
+        new Topics(sql.cluster()), QueryCounters.TOPIC, QueryCounters.PARTITIONS, 1);
+    for (String line : Files.readAllLines(Path.of("src/test/resources/catalogue-0.2.txt"))) {
+      String[] keyAndValue = line.split("\t", 2);
+      sql.write(Catalog.TOPIC, keyAndValue[0], List.of(keyAndValue[1]));
+    }
+    sql.restart();
   }
 
   private static Answer.Description description(SqlFixture sql, String name) {

@@ -14,7 +14,8 @@ class TopicsTest {
     assertThat(languageAt(Features.SECURITY_LEVEL)).isEqualTo(Language.V1);
     assertThat(languageAt(Features.SQL_LANGUAGE_LEVEL)).isEqualTo(Language.V3);
     assertThat(languageAt(Features.UNLOADING_LEVEL)).isEqualTo(Language.V3);
-    assertThat(languageAt(Features.SQL_LEVEL)).isEqualTo(Language.NEWEST);
+    assertThat(languageAt(Features.SQL_LEVEL)).isEqualTo(Language.V4);
+    assertThat(languageAt(Features.SQL_LITERALS_LEVEL)).isEqualTo(Language.NEWEST);
   }
 
   private static Language languageAt(short level) {
