@@ -96,7 +96,7 @@ public final class ColumnLists {
           "these fields get no column, and stay in _kafka.value: %s. A table is limited in its columns and their names, and a name in upper case needs its lower-case form"
               .formatted(quoted(omitted)));
     }
-    if (list.isEmpty() || !all.subList(0, known.size()).equals(known)) {
+    if (known.isEmpty() || !all.subList(0, known.size()).equals(known)) {
       return text(all);
     }
     // The user's text stays if no column in it changes.
