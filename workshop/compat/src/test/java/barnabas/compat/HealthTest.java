@@ -9,16 +9,19 @@ import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.Setup;
 import barnabas.harness.Ports;
 import barnabas.harness.Program;
+import barnabas.harness.Wait;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -198,16 +201,22 @@ final class HealthTest {
   /// @param causes a part of the cause of each kind of problem
   private void expectEverywhere(Map<String, String> causes) throws IOException {
     Map<String, JsonNode> shown = new TreeMap<>();
-    Scenarios.await(
-        "the problems in the console and the metrics",
-        Scenarios.RECOVERY_S,
-        () -> {
-          // A problem has its lasting start only once it is in the metrics, so they come first.
-          Set<String> exported = kindsInMetrics();
-          shown.clear();
-          shown.putAll(byKind(Cli.JSON.readTree(get(http + "/console/api/v1/overview"))));
-          return shown.keySet().equals(causes.keySet()) && exported.equals(causes.keySet());
-        });
+    Set<String> exported = new TreeSet<>();
+    boolean isInBoth =
+        Wait.poll(
+            Duration.ofSeconds(Scenarios.RECOVERY_S),
+            Duration.ofMillis(200),
+            () -> {
+              // A problem has its lasting start only once it is in the metrics, so they come first.
+              exported.clear();
+              exported.addAll(kindsInMetrics());
+              shown.clear();
+              shown.putAll(byKind(Cli.JSON.readTree(get(http + "/console/api/v1/overview"))));
+              return shown.keySet().equals(causes.keySet()) && exported.equals(causes.keySet());
+            });
+    assertThat(isInBoth)
+        .as("expected %s; the metrics have %s, and the console %s", causes, exported, shown)
+        .isTrue();
 
     // The exit code says only whether the partitions are available.
     Map<String, JsonNode> listed = byKind(cli.json("cluster"));
