@@ -49,15 +49,22 @@ class ConfigAdminTest {
     caller = node.caller();
   }
 
-  @Test
-  void aBrokerKeepsTheStandbyStateFromAControllerThatMayNotKnowIt() {
+  @ParameterizedTest
+  @CsvSource({
+    StandbyState.KEY + ", x, Only the standby commands",
+    "standby.max.point.age.ms, 5, finalize",
+    "standby.max.point.age.ms, soon, soon",
+    "process.roles, broker, can't be changed"
+  })
+  void aBrokerAppliesItsOwnRulesWhileTheControllerMayBeOlder(
+      String key, String value, String reason) {
     var old = new Nodes(new SimWorld(1, SimTuning.CALM), 1, 1, Map.of(Features.LEVEL_MAX_KEY, "6"));
     old.createTopic("a", 1);
-    var request = Requests.alterConfig(BROKER, "", StandbyState.KEY, "x");
+    var request = Requests.alterConfig(BROKER, "", key, value);
 
     var response = old.caller(1).call(request, 1, IncrementalAlterConfigsResponse.class);
 
-    assertThat(response.responses().getFirst().errorMessage()).contains("finalize");
+    assertThat(response.responses().getFirst().errorMessage()).contains(reason);
   }
 
   @Test

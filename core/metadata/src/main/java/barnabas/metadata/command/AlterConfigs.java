@@ -155,6 +155,25 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
     return after;
   }
 
+  /// Applies this release's rules to a change of broker configs, before a node sends the change.
+  /// Until an upgrade is finalized, the controller may run an earlier release, and would store each
+  /// key that it does not know unchecked.
+  public static Verdict checkForEarlierController(Configs own, ClusterImage image, Change change) {
+    if (Features.reached(image, Features.highestLevel(Features.SUPPORTED))) {
+      return Verdict.NONE;
+    }
+    Map<String, String> before = image.configs(change.resource());
+    SortedMap<String, String> after = new TreeMap<>(before);
+    for (Operation operation : change.operations()) {
+      Verdict verdict = operate(own, image, change.resource(), operation, after);
+      if (verdict.refused()) {
+        return verdict;
+      }
+    }
+    return ConfigRules.brokerKeys(
+        own.catalogue(), image, change.resource(), after, changed(before, after));
+  }
+
   /// A lower `min.insync.replicas` lets the high watermark pass the eligible leader replicas. A
   /// broker that is uncordoned may be what internal topics have waited for.
   private static boolean bearsOnElections(List<Event> events) {
@@ -381,8 +400,7 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
       ConfigResource resource,
       SortedMap<String, String> before,
       SortedMap<String, String> after) {
-    SortedMap<String, String> changed = new TreeMap<>(after);
-    changed.entrySet().removeIf(e -> e.getValue().equals(before.get(e.getKey())));
+    SortedMap<String, String> changed = changed(before, after);
     return switch (resource.kind()) {
       case TOPIC -> {
         Verdict valid =
@@ -403,6 +421,13 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
       case GROUP -> ConfigRules.group(situation.configs(), situation.image(), changed);
       case CLIENT_METRICS -> MetricsSubscription.check(situation.configs().catalogue(), after);
     };
+  }
+
+  private static SortedMap<String, String> changed(
+      Map<String, String> before, SortedMap<String, String> after) {
+    SortedMap<String, String> changed = new TreeMap<>(after);
+    changed.entrySet().removeIf(e -> e.getValue().equals(before.get(e.getKey())));
+    return changed;
   }
 
   private static void difference(

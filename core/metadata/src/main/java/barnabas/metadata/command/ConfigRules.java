@@ -203,8 +203,24 @@ final class ConfigRules {
       ConfigResource broker,
       SortedMap<String, String> set,
       SortedMap<String, String> changed) {
+    Verdict keys = brokerKeys(configs.catalogue(), image, broker, set, changed);
+    if (keys.refused()) {
+      return keys;
+    }
+    return isWithin(set.get(KEY_MEMORY), KEY_MEMORY_LEAST)
+        ? Verdict.of(INVALID_REQUEST, "%s must be above %d.", KEY_MEMORY, KEY_MEMORY_LEAST)
+        : connections(configs, set);
+  }
+
+  /// The rules of [#broker] for single keys, which need no broker's static configuration.
+  static Verdict brokerKeys(
+      ConfigCatalogue catalogue,
+      ClusterImage image,
+      ConfigResource broker,
+      SortedMap<String, String> set,
+      SortedMap<String, String> changed) {
     for (Map.Entry<String, String> each : changed.entrySet()) {
-      ConfigKey key = configs.catalogue().broker(each.getKey());
+      ConfigKey key = catalogue.broker(each.getKey());
       String fault = key == null ? unknownFault(set) : brokerFault(key, each.getValue(), broker);
       if (fault != null) {
         return Verdict.of(INVALID_REQUEST, "%s", fault);
@@ -214,9 +230,7 @@ final class ConfigRules {
         return Features.check(image, level, ConfigRange.shortened(each.getKey()));
       }
     }
-    return isWithin(set.get(KEY_MEMORY), KEY_MEMORY_LEAST)
-        ? Verdict.of(INVALID_REQUEST, "%s must be above %d.", KEY_MEMORY, KEY_MEMORY_LEAST)
-        : connections(configs, set);
+    return Verdict.NONE;
   }
 
   /// The level from which a key can be changed at run time, or 0. Nodes of a lower level would

@@ -16,7 +16,6 @@ import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.image.Cordons;
 import barnabas.metadata.image.Features;
-import barnabas.metadata.image.StandbyState;
 import barnabas.wire.ErrorCode;
 import barnabas.world.Disk;
 import java.util.ArrayList;
@@ -76,10 +75,6 @@ final class ConfigChanges {
         && !Features.reached(parts.image(), Features.TELEMETRY_LEVEL)) {
       // An older controller could not decode the command.
       settle(type, name, Features.check(parts.image(), Features.TELEMETRY_LEVEL, "A subscription"));
-    } else if (operations.stream().anyMatch(each -> each.key().equals(StandbyState.KEY))
-        && !Features.reached(parts.image(), Features.STANDBY_LEVEL)) {
-      // An older controller would store it unchecked.
-      settle(type, name, Features.check(parts.image(), Features.STANDBY_LEVEL, StandbyState.KEY));
     } else if (kind == ConfigResource.Kind.BROKER) {
       addBroker(type, name, operations.stream().map(this::toStore).toList());
     } else {
@@ -98,11 +93,16 @@ final class ConfigChanges {
                 each ->
                     each.action() != AlterConfigs.ChangeKind.DELETE
                         && parts.configs().catalogue().isDynamicSecurity(each.key()));
+    boolean reload = own && StoreReloads.isAll(parts.configs(), parts.image(), operations);
+    var change = new AlterConfigs.Change(broker, reload ? List.of() : operations);
+    Verdict verdict =
+        AlterConfigs.checkForEarlierController(parts.configs(), parts.image(), change);
     if (setsSecurity && !own && !name.isEmpty() && !parts.onController()) {
       refuse(type, name, "Send TLS and SASL configs to the broker that they are for.");
+    } else if (verdict.refused()) {
+      settle(type, name, verdict);
     } else {
-      boolean reload = own && StoreReloads.isAll(parts.configs(), parts.image(), operations);
-      accept(type, broker, reload ? List.of() : operations);
+      accept(type, broker, change.operations());
     }
   }
 
