@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves effective config values. In order of precedence: a topic's or group's own configs, a
@@ -70,12 +71,21 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
   /// All values set for this broker, by key: its static configuration, overridden by its dynamic
   /// configs.
   public SortedMap<String, String> inForce(ClusterImage image) {
+    return inForce(image, _ -> {});
+  }
+
+  /// As [#inForce(ClusterImage)].
+  ///
+  /// @param ignored gets each stored key that the catalogue [ignores][ConfigCatalogue#ignores]
+  public SortedMap<String, String> inForce(ClusterImage image, Consumer<String> ignored) {
     SortedMap<String, String> values = new TreeMap<>(fixed);
     Dynamic dynamic = dynamic(image);
     for (Map<String, String> stored : List.of(dynamic.all(), dynamic.one())) {
       stored.forEach(
           (name, value) -> {
-            if (!catalogue.ignores(name, value)) {
+            if (catalogue.ignores(name, value)) {
+              ignored.accept(name);
+            } else {
               values.put(name, value);
             }
           });

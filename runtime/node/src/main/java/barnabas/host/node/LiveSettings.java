@@ -17,7 +17,6 @@ import barnabas.sockets.ProcessHeap;
 import barnabas.world.Loop;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -79,8 +78,7 @@ public final class LiveSettings {
 
   private void changed(ClusterImage image) {
     SortedMap<String, String> before = inForce;
-    inForce = configs.inForce(image);
-    warnOfIgnored(configs.dynamic(image));
+    inForce = configs.inForce(image, this::warnOfIgnored);
     security.apply(image.configs(ConfigResource.broker(settings.nodeId())));
     if (limitsDiffer(before)) {
       limitConnections();
@@ -90,16 +88,11 @@ public final class LiveSettings {
     }
   }
 
-  private void warnOfIgnored(Configs.Dynamic dynamic) {
-    for (Map<String, String> stored : List.of(dynamic.all(), dynamic.one())) {
-      stored.forEach(
-          (name, value) -> {
-            if (configs.catalogue().ignores(name, value) && warnedKeys.add(name)) {
-              LOG.warn(
-                  "the dynamic config {} has no effect, because it was set while a node ran a release without that key; delete it with 'configs delete', and set it again",
-                  name);
-            }
-          });
+  private void warnOfIgnored(String key) {
+    if (warnedKeys.add(key)) {
+      LOG.warn(
+          "the dynamic config {} has no effect, because it was set while a node ran a release without that key; delete it with 'configs delete', and set it again",
+          key);
     }
   }
 
