@@ -35,9 +35,12 @@ public final class RemoteSearch {
   public record Query(long timestampMs, boolean largest, long startOffset, long endOffset) {
     /// The entry that is read first; empty if the manifest alone shows that no record matches.
     public Optional<Manifest.Entry> firstEntry(RemoteLog log) {
-      return bestFirst(log.entries().stream(), Manifest.Entry::maxTimestamp).stream()
-          .filter(each -> mayMatch(each.maxTimestamp(), each.baseOffset(), each.endOffset()))
-          .findFirst();
+      Stream<Manifest.Entry> matching =
+          log.entries().stream()
+              .filter(each -> mayMatch(each.maxTimestamp(), each.baseOffset(), each.endOffset()));
+      return largest
+          ? matching.max(Comparator.comparingLong(Manifest.Entry::maxTimestamp))
+          : matching.findFirst();
     }
 
     private <T> List<T> bestFirst(Stream<T> items, ToLongFunction<T> maxTimestamp) {
