@@ -62,7 +62,10 @@ final class HealthTest {
       cli.run("topics create malformed" + table, "--config", "iceberg.json.columns=n NOTYPE");
       cli.run(
           "topics create tiered --config remote.storage.enable=true --config local.retention.bytes=0");
-      cli.run("topics create held --config retention.ms=1 --config retention.holds=nobody");
+      // Which of a hold's milder problems is shown depends on the disk's free space.
+      cli.run(
+          "topics create held --config retention.ms=1 --config retention.holds=nobody",
+          "--config=retention.hold.max.ms=1");
       cli.runWithInput("{\"n\":\"" + PRIVATE_TEXT + "\"}\n", "produce typed");
       cli.runWithInput("1\n", "produce held");
       cli.run("configs set --all-brokers backup.max.age.ms=3600000");
@@ -80,7 +83,7 @@ final class HealthTest {
               "table_stopped", "NOTYPE",
               "table_rejecting", PRIVATE_TEXT,
               "query_failed", "doomed",
-              "hold_without_offset", "no committed offset",
+              "hold_exceeded", "were removed before",
               "backup_overdue", "no backup",
               "certificate_expiring", "its validity ends"));
       Path bundle = folder.resolve("bundle.json");
