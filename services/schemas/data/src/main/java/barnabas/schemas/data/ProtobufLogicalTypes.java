@@ -115,7 +115,7 @@ final class ProtobufLogicalTypes {
             it -> {
               int nanos = nanos(it, nanosIndex);
               if (nanos % 1_000 != 0) {
-                ReadReport.noteUnselected();
+                ReadReport.noteCutTime();
               }
               return Math.addExact(Math.multiplyExact(seconds.apply(it), 1_000_000), nanos / 1_000);
             },

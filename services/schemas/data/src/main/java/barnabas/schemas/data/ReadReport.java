@@ -12,6 +12,7 @@ public final class ReadReport {
 
   static final PayloadLimits LIMITS = new PayloadLimits(VALUES_MAX / 2, 2, 8 << 20);
   private static final ScopedValue<ReadReport> CURRENT = ScopedValue.newInstance();
+  private static final ScopedValue<Boolean> IS_KEY = ScopedValue.newInstance();
 
   private long values;
   private boolean unselected;
@@ -42,10 +43,25 @@ public final class ReadReport {
     return warning;
   }
 
-  /// The columns lack a part that they are not meant to have: a field that the user has not chosen,
-  /// or the digits of a time below a microsecond.
+  /// Marks the part of [#during] that reads what identifies a row.
+  public static void duringKey(Runnable reading) {
+    ScopedValue.where(IS_KEY, true).run(reading);
+  }
+
+  /// The columns lack a part that they are not meant to have, such as a field that the user has not
+  /// chosen.
   public static void noteUnselected() {
     CURRENT.get().unselected = true;
+  }
+
+  /// A time has lost its digits below a microsecond, which the clocks of Go and Java give to each
+  /// timestamp. That is a loss only in a key, where two rows could become one.
+  public static void noteCutTime() {
+    if (IS_KEY.isBound()) {
+      noteLoss("a time in the key has digits below a microsecond");
+    } else {
+      noteUnselected();
+    }
   }
 
   public static void noteWarning(String what) {

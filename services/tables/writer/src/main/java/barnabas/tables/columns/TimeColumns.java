@@ -103,8 +103,8 @@ final class TimeColumns {
     return new Column(
         zoned ? Types.TimestampType.withZone() : Types.TimestampType.withoutZone(),
         value ->
-            isKey && hasMicros(value, unit)
-                ? anyMicros(instant(value, unit))
+            isKey && microsInKey(value, unit) instanceof Long micros
+                ? micros
                 : micros(
                     intoYears(
                         infinity(value, unit) instanceof Instant end
@@ -120,10 +120,17 @@ final class TimeColumns {
     };
   }
 
-  /// Whether a timestamp's microseconds since 1970 fit in a `long`.
-  private static boolean hasMicros(Object value, ChronoUnit unit) {
-    return !(value instanceof String text && PlainValues.infinity(text) != 0)
-        && Math.abs(instant(value, unit).getEpochSecond()) < Long.MAX_VALUE / 1_000_000;
+  /// Null for an infinite text, and for a count whose microseconds don't fit in a `long`.
+  private static @Nullable Long microsInKey(Object value, ChronoUnit unit) {
+    if (value instanceof String text && PlainValues.infinity(text) != 0) {
+      return null;
+    } else if (value instanceof String || value instanceof Instant) {
+      return anyMicros(instant(value, unit));
+    }
+    long unitMicros = unit.getDuration().dividedBy(ChronoUnit.MICROS.getDuration());
+    long count = count(value);
+    boolean fits = count >= Long.MIN_VALUE / unitMicros && count <= Long.MAX_VALUE / unitMicros;
+    return fits ? count * unitMicros : null;
   }
 
   /// The last or the first time that readers can show, for an infinite value. Null for others.
@@ -161,10 +168,9 @@ final class TimeColumns {
     return anyMicros(time);
   }
 
-  /// Cuts further digits, which the clocks of Go and Java give to each timestamp.
   private static long anyMicros(Instant time) {
     if (time.getNano() % 1_000 != 0) {
-      ReadReport.noteUnselected();
+      ReadReport.noteCutTime();
     }
     return Math.addExact(
         Math.multiplyExact(time.getEpochSecond(), 1_000_000), time.getNano() / 1_000);

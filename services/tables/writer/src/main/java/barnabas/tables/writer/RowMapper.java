@@ -265,10 +265,9 @@ final class RowMapper {
 
   private void readKey(Record record, Change change) {
     change.isAtKey = true;
-    if (mode == Layout.Mode.CHANGES
-        && record.key() != null
-        && reader.read(record, true) instanceof Datum key) {
-      change.key = key.asKey();
+    if (mode == Layout.Mode.CHANGES && record.key() != null) {
+      ReadReport.duringKey(
+          () -> change.key = reader.read(record, true) instanceof Datum key ? key.asKey() : null);
     }
     change.isKeyRead = true;
   }

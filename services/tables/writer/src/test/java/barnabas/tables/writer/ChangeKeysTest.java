@@ -41,6 +41,18 @@ class ChangeKeysTest {
   }
 
   @Test
+  void keysThatDifferBelowAMicrosecondAreRejectedInsteadOfMerged() {
+    var topic = rig.topic();
+    String type = "string','name':'io.debezium.time.ZonedTimestamp";
+    change(topic, "users", "at", type, "'2026-12-20T10:00:00.1234561Z'", "a");
+    change(topic, "users", "at", type, "'2026-12-20T10:00:00.1234562Z'", "b");
+    change(topic, "users", "at", type, "'2026-12-20T10:00:00.123457Z'", "c");
+
+    assertThat(topic.write().rows()).containsExactly("c");
+    assertThat(topic.reasons()).hasSize(2).allMatch(each -> each.contains("below a microsecond"));
+  }
+
+  @Test
   void aKeyThatChangesItsTypeOrItsColumnBlocksTheTable() {
     var retyped = rig.topic();
     var moved = rig.topic();
