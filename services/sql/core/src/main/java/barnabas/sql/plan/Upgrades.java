@@ -5,6 +5,7 @@ import barnabas.sql.expression.Source;
 import barnabas.sql.function.Definition;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Select;
+import barnabas.sql.type.Casts;
 import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;
 import java.util.ArrayList;
@@ -76,6 +77,16 @@ public final class Upgrades {
                         && name.name().startsWith("ROWKEY")));
   }
 
+  /// Whether version 5 may compute a stored value differently, because it converts a string to
+  /// another day. A typed literal needs no check, since its value is part of the expression.
+  private static boolean differsInV5(Select select) {
+    return storedExpressions(select).stream()
+        .flatMap(each -> each.tree().stream())
+        .anyMatch(
+            part ->
+                part instanceof Expression.Literal(String text, _) && Casts.isAnotherDayInV5(text));
+  }
+
   /// Whether a key or an aggregate's argument may have a value although one of its parts fails.
   private static boolean hasFallibleParts(Select select) {
     List<Expression> stored = storedExpressions(select);
@@ -108,6 +119,7 @@ public final class Upgrades {
         // Kept rows are evaluated again, and the versions treat a failing part differently.
         keepsRows && hasFallibleParts(select) && select.language() == Language.V1,
         keepsRows && differsInV4(select) && select.language().isAtLeast(Language.V4),
+        differsInV5(select) && select.language().isAtLeast(Language.V5),
         Optional.ofNullable(select.window()),
         // Rows that only the old one gave would never get their tombstones.
         Optional.ofNullable(select.having()),

@@ -94,6 +94,15 @@ public final class Casts {
     }
   }
 
+  /// Whether versions 4 and 5 both read a text as a DATE, but as different days.
+  public static boolean isAnotherDayInV5(String text) {
+    try {
+      return !parse(text, Simple.DATE, Language.V4).equals(parse(text, Simple.DATE, Language.V5));
+    } catch (SqlRefusal _) {
+      return false;
+    }
+  }
+
   /// Parses text as a TIMESTAMP, DATE or TIME of any year, and cuts what the type can't hold.
   ///
   /// @throws DateTimeException if the text is not a valid value

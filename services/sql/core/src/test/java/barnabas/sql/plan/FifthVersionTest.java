@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that only language version 5 has the literals that release 0.4 can't plan, and that
@@ -92,6 +93,25 @@ class FifthVersionTest {
     var engine = new MemoryEngine(Script.job(EVENTS + ";" + query, Language.V4));
 
     assertThat(engine.send("e", "a", "{\"x\":8}", 1).takeTexts()).containsExactly("[a][true]@1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "d = '2026-12-20+02:00', V4",
+    "d = DATE '2026-12-20+02:00', V4",
+    "d = '2026-12-20', V5"
+  })
+  void aReplacementKeepsTheVersionInWhichItsStateWasCounted(String condition, Language language) {
+    String query =
+        "CREATE OR REPLACE TABLE o AS SELECT k, SUM(CASE WHEN %s THEN 1 ELSE 0 END) FROM e GROUP BY k"
+            .formatted(condition);
+    Jobs.Parsed stored = Script.job(EVENTS + ";" + query, Language.V4);
+
+    var replaced =
+        new Definitions(query, Map.of(), Language.NEWEST)
+            .create(stored.sources(), stored.sink(), stored, SourceDefaults.NONE);
+
+    assertThat(replaced.language()).isEqualTo(language);
   }
 
   private static Definitions.Checked create(String condition, Language newest) {
