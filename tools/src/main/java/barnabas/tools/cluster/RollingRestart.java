@@ -42,6 +42,9 @@ final class RollingRestart {
     UPGRADE
   }
 
+  /// A healthy cluster, and the node that is restarted next.
+  private record Next(ClusterSnapshot cluster, NodeSnapshot node) {}
+
   RollingRestart(NodeAccess nodes, Terminal terminal, RestartOptions options, Goal aim) {
     this.nodes = nodes;
     this.admin = nodes.admin();
@@ -93,7 +96,10 @@ final class RollingRestart {
         table.add(id, null, null, due.size(), rules.downtime(id));
         continue;
       }
-      NodeSnapshot node = nodes.facts(cluster, id);
+      NodeSnapshot node =
+          options.execute
+              ? hold.until(0, () -> nodes.facts(cluster, id))
+              : nodes.facts(cluster, id);
       String runs = NodeSnapshot.releaseName(node.release());
       String target = NodeSnapshot.releaseName(restarter.target(node));
       if (aim == Goal.UPGRADE && runs.equals(target)) {
@@ -132,17 +138,24 @@ final class RollingRestart {
     SortedSet<Integer> left = new TreeSet<>(due);
     try {
       while (!left.isEmpty()) {
-        ClusterSnapshot cluster = hold.until(pauseMs, this::healthyCluster);
-        int id = new RestartRules(cluster).order(left).getFirst();
-        refuseDowntime(cluster, id);
+        Next next = hold.until(pauseMs, () -> next(left));
+        int id = next.node().id();
+        refuseDowntime(next.cluster(), id);
         print("node " + id + " restarts");
-        String outcome = restart(nodes.facts(cluster, id));
+        String outcome = restart(next.node());
         left.remove(id);
         print(left.isEmpty() ? outcome : outcome + "; left: " + option(left));
       }
     } catch (ToolFailure e) {
       throw new ToolFailure(e.getMessage() + "; to resume later, give " + option(left));
     }
+  }
+
+  /// Both are asked in one wait, so that a slow node delays the restart and does not end it.
+  private Next next(SortedSet<Integer> left) {
+    ClusterSnapshot cluster = healthyCluster();
+    int id = new RestartRules(cluster).order(left).getFirst();
+    return new Next(cluster, nodes.facts(cluster, id));
   }
 
   /// @return a message with the outcome

@@ -34,6 +34,9 @@ class NodeAccessTest {
 
       assertThat(without.err()).contains("node 1 can't be asked", "--controller-config FILE");
       assertThat(with.done()).anyMatch(line -> line.contains(voter));
+      assertThat(broker.run("cluster", "restart", "--node=1", "--execute", "--hold=2s").err())
+          .as("a restart waits for a node that does not answer")
+          .containsPattern("gave up after .*: node 1 can't be asked");
     }
   }
 
