@@ -1,5 +1,7 @@
 package barnabas.sim.cluster;
 
+import static java.util.Objects.requireNonNullElse;
+
 import barnabas.client.TopicPartition;
 import barnabas.log.PartitionLog;
 import barnabas.metadata.image.PartitionId;
@@ -12,10 +14,12 @@ import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
 import barnabas.sim.scenario.CoveragePoint;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Checks that a pointer's start offset passes only records that a request or the total retention
 /// gives up. Owned by its [RemotePartition].
@@ -28,6 +32,8 @@ final class RemoteRetentionCheck {
   private final PartitionId id;
   private final TopicPartition name;
   private final SortedMap<Long, Integer> batchBytes = new TreeMap<>();
+
+  private final NavigableSet<Long> objectStarts = new TreeSet<>();
 
   /// The logs that deletions by size have left. Their sizes are known once they are uploaded.
   private final List<Remainder> remainders = new ArrayList<>();
@@ -43,6 +49,13 @@ final class RemoteRetentionCheck {
 
   void uploaded(StoredObject object) {
     object.batches().forEach((offset, batch) -> batchBytes.put(offset, batch.sizeInBytes()));
+    if (!object.batches().isEmpty()) {
+      // These offsets may have been in another leader's objects.
+      objectStarts
+          .subSet(object.batches().firstKey(), true, object.batches().lastKey(), true)
+          .clear();
+      objectStarts.add(object.batches().firstKey());
+    }
   }
 
   /// @param records those of the earlier pointer
@@ -59,10 +72,10 @@ final class RemoteRetentionCheck {
     if (start > allowed && start <= before.endOffset()) {
       world.count(CoveragePoint.REMOTE_EXPIRED.description());
       if (!topic.compacted()
-          && !haveExpired(records.subMap(allowed, start).values())
+          && endOfDeletionBySize(records.subMap(allowed, start), start) instanceof Long from
           && epoch == before.manifest().leaderEpoch()
           && insight.replicas().leadersLog(id) instanceof PartitionLog log) {
-        remainders.add(new Remainder(epoch, start, Math.max(after.endOffset(), log.endOffset())));
+        remainders.add(new Remainder(epoch, from, Math.max(after.endOffset(), log.endOffset())));
       }
     }
     while (!remainders.isEmpty() && remainders.getFirst().endOffset <= after.endOffset()) {
@@ -70,8 +83,15 @@ final class RemoteRetentionCheck {
     }
   }
 
-  private boolean haveExpired(Collection<Record> records) {
+  /// The end of the last deleted object that `retention.ms` would keep; null if there is none.
+  /// Producers set the timestamps, so later objects of the same deletion may have expired.
+  private @Nullable Long endOfDeletionBySize(SortedMap<Long, Record> deleted, long start) {
     long retentionMs = insight.config(name.topic(), "retention.ms");
+    if (retentionMs < 0) {
+      return start;
+    } else if (world.counts().containsKey(CoveragePoint.CLOCK_JUMPED.description())) {
+      return null;
+    }
     long nowMs =
         SimNode.WALL_START_MS
             + world.nanos() / 1_000_000
@@ -79,9 +99,11 @@ final class RemoteRetentionCheck {
                 .mapToLong(each -> each.machine().wallSkewMs())
                 .max()
                 .orElseThrow();
-    return retentionMs >= 0
-        && (world.counts().containsKey(CoveragePoint.CLOCK_JUMPED.description())
-            || records.stream().allMatch(each -> nowMs - each.timestampMs() >= retentionMs));
+    return deleted.reversed().entrySet().stream()
+        .filter(each -> nowMs - each.getValue().timestampMs() < retentionMs)
+        .map(each -> Math.min(start, requireNonNullElse(objectStarts.higher(each.getKey()), start)))
+        .findFirst()
+        .orElse(null);
   }
 
   private void requireSize(Remainder log) {
