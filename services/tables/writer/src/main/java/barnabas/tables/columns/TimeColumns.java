@@ -127,7 +127,7 @@ final class TimeColumns {
     } else if (value instanceof String || value instanceof Instant) {
       return anyMicros(instant(value, unit));
     }
-    long unitMicros = unit.getDuration().dividedBy(ChronoUnit.MICROS.getDuration());
+    long unitMicros = unit.getDuration().toNanos() / 1_000;
     long count = count(value);
     boolean fits = count >= Long.MIN_VALUE / unitMicros && count <= Long.MAX_VALUE / unitMicros;
     return fits ? count * unitMicros : null;
