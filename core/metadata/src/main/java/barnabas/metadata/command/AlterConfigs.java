@@ -147,12 +147,7 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
       Configs own, ClusterImage image, Change change, boolean replaceAll) {
     SortedMap<String, String> after =
         new TreeMap<>(replaceAll ? Map.of() : image.configs(change.resource()));
-    for (Operation operation : change.operations()) {
-      if (operate(own, image, change.resource(), operation, after).refused()) {
-        return null;
-      }
-    }
-    return after;
+    return operateAll(own, image, change, after).refused() ? null : after;
   }
 
   /// Applies this release's rules to a change of broker configs, before a node sends the change.
@@ -164,14 +159,23 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
     }
     Map<String, String> before = image.configs(change.resource());
     SortedMap<String, String> after = new TreeMap<>(before);
+    Verdict verdict = operateAll(own, image, change, after);
+    return verdict.refused()
+        ? verdict
+        : ConfigRules.brokerKeys(
+            own.catalogue(), image, change.resource(), after, changed(before, after));
+  }
+
+  /// Applies a change's operations to `after`, up to the first that is refused.
+  private static Verdict operateAll(
+      Configs configs, ClusterImage image, Change change, SortedMap<String, String> after) {
     for (Operation operation : change.operations()) {
-      Verdict verdict = operate(own, image, change.resource(), operation, after);
+      Verdict verdict = operate(configs, image, change.resource(), operation, after);
       if (verdict.refused()) {
         return verdict;
       }
     }
-    return ConfigRules.brokerKeys(
-        own.catalogue(), image, change.resource(), after, changed(before, after));
+    return Verdict.NONE;
   }
 
   /// A lower `min.insync.replicas` lets the high watermark pass the eligible leader replicas. A
