@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Checks that a CREATE OR REPLACE is compatible with the existing definition.
 public final class Upgrades {
@@ -64,11 +65,14 @@ public final class Upgrades {
     return stored;
   }
 
+  private static Stream<Expression> partsOf(List<Expression> expressions) {
+    return expressions.stream().flatMap(each -> each.tree().stream());
+  }
+
   /// Whether version 4 may compute a stored value differently: that of TRANSFORM, or of ROWKEY
   /// after several joins.
   private static boolean differsInV4(Select select) {
-    return storedExpressions(select).stream()
-        .flatMap(each -> each.tree().stream())
+    return partsOf(storedExpressions(select))
         .anyMatch(
             part ->
                 (part instanceof Expression.Call call && call.function().equals("TRANSFORM"))
@@ -80,8 +84,7 @@ public final class Upgrades {
   /// Whether version 5 may compute a stored value differently, because it converts a string to
   /// another day. A typed literal needs no check, since its value is part of the expression.
   private static boolean differsInV5(Select select) {
-    return storedExpressions(select).stream()
-        .flatMap(each -> each.tree().stream())
+    return partsOf(storedExpressions(select))
         .anyMatch(
             part ->
                 part instanceof Expression.Literal(String text, _) && Casts.isAnotherDayInV5(text));
@@ -91,8 +94,7 @@ public final class Upgrades {
   private static boolean hasFallibleParts(Select select) {
     List<Expression> stored = storedExpressions(select);
     return !Compiler.calls(stored, Definition.Kind.SCALAR).isEmpty()
-        || stored.stream()
-            .flatMap(each -> each.tree().stream())
+        || partsOf(stored)
             .anyMatch(
                 part ->
                     part instanceof Expression.StructOf
