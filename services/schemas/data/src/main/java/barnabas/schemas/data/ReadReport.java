@@ -15,6 +15,7 @@ public final class ReadReport {
   private static final ScopedValue<Boolean> IS_KEY = ScopedValue.newInstance();
 
   private long values;
+  private int losses;
   private boolean unselected;
   private @Nullable String loss;
   private @Nullable String warning;
@@ -44,8 +45,13 @@ public final class ReadReport {
   }
 
   /// Marks the part of [#during] that reads what identifies a row.
-  public static void duringKey(Runnable reading) {
+  ///
+  /// @return whether that part had no loss
+  public static boolean duringKey(Runnable reading) {
+    ReadReport report = CURRENT.get();
+    int before = report.losses;
     ScopedValue.where(IS_KEY, true).run(reading);
+    return report.losses == before;
   }
 
   /// The columns lack a part that they are not meant to have, such as a field that the user has not
@@ -70,6 +76,7 @@ public final class ReadReport {
 
   public static void noteLoss(String what) {
     ReadReport report = CURRENT.get();
+    report.losses++;
     report.loss = report.loss == null ? what : report.loss;
   }
 

@@ -37,6 +37,7 @@ final class ChangeKeys {
   private final boolean followsRelease04;
 
   private final boolean mayAddSpaces;
+  private final boolean areRounded;
 
   /// True while the records are those that release 0.4 has read.
   private boolean isReadingInherited;
@@ -48,11 +49,12 @@ final class ChangeKeys {
   /// @param columns of that table, when the key schema was new
   record Known(KeySchema schema, String source, List<String> columns, int space) {}
 
-  record Stored(boolean inherited, List<Known> schemas, @Nullable List<Long> learned) {}
+  record Stored(
+      boolean inherited, boolean rounded, List<Known> schemas, @Nullable List<Long> learned) {}
 
   /// @param mayAddSpaces false while release 0.4, which knows only the first, may continue the
   ///   table
-  ChangeKeys(PinnedTable table, Losses losses, boolean mayAddSpaces) {
+  ChangeKeys(PinnedTable table, Losses losses, boolean mayAddSpaces, boolean keepsInexact) {
     this.table = table;
     this.losses = losses;
     this.mayAddSpaces = mayAddSpaces;
@@ -61,10 +63,21 @@ final class ChangeKeys {
     followsRelease04 = hasRows && Position.parse(table.position()).compacted().isEmpty();
     isReadingInherited = followsRelease04;
     isInherited = followsRelease04 || (stored == null ? hasRows : stored.inherited);
+    areRounded =
+        (stored != null && stored.rounded) || (keepsInexact && (followsRelease04 || !mayAddSpaces));
     if (stored != null) {
       stored.schemas.forEach(each -> known.put(each.schema, each));
       learned = requireNonNullElse(stored.learned, learned);
+      if (areRounded != stored.rounded) {
+        store();
+      }
     }
+  }
+
+  /// Whether inexact records may have rows under their keys' rounded values, as release 0.4 writes
+  /// them. Later changes must find these rows, so this stays true.
+  boolean areRounded() {
+    return areRounded;
   }
 
   /// Reads the records that release 0.4 has read, and puts their key schemas into the first space.
@@ -188,7 +201,7 @@ final class ChangeKeys {
 
   private void store() {
     table.setWithNextCommit(
-        PROPERTY, new Stored(isInherited, List.copyOf(known.values()), learned));
+        PROPERTY, new Stored(isInherited, areRounded, List.copyOf(known.values()), learned));
   }
 
   /// Whether the source table has the same key as before, under other names. If the earlier column

@@ -59,7 +59,7 @@ final class Comparison implements AutoCloseable {
     topicId = bounds.id().toString();
     ends = reader(bounds, position).position(0, Map.of()).offsets();
     uncompared = bounds.countFrom(ends);
-    var keys = new ChangeKeys(table, Losses.ignored(), true);
+    var keys = new ChangeKeys(table, Losses.ignored(), true, config.keepsInexact());
     mappers = Reading.mappers(context, config, table, layout, keys);
     verdicts = new Verdicts(config.topic(), hasKeys, ends);
     listRows(table);

@@ -85,6 +85,7 @@ final class RowMapper {
     private Datum.@Nullable Key key;
     private Datum.@Nullable Origin origin;
     private boolean isKeyRead;
+    private boolean isKeyExact;
     private boolean truncates;
 
     /// Whether the part that is being decoded is the key.
@@ -159,10 +160,7 @@ final class RowMapper {
     } else if (hasKeys) {
       requireFittingSchema(change, failure);
     }
-    ByteBuffer key =
-        change.key != null && keys != null
-            ? Utf8.bytes(keys.identify(change.key, change.origin))
-            : change.isKeyRead ? record.key() : null;
+    ByteBuffer key = rowKey(record, change);
     Row row =
         failure != null
             ? null
@@ -181,6 +179,17 @@ final class RowMapper {
             + (row == null ? 0 : 4L * row.size())
             + 2 * bytes(record)
             + report.heapBytes());
+  }
+
+  /// A key that was not read exactly is compared by its bytes, since its rounded values may be
+  /// those of another key.
+  private @Nullable ByteBuffer rowKey(Record record, Change change) {
+    if (change.key == null || keys == null) {
+      return change.isKeyRead ? record.key() : null;
+    }
+    // Also for an inexact key, whose schema may be new.
+    String values = keys.identify(change.key, change.origin);
+    return change.isKeyExact || keys.areRounded() ? Utf8.bytes(values) : record.key();
   }
 
   /// No change of a schema may delete rows unnoticed.
@@ -266,8 +275,10 @@ final class RowMapper {
   private void readKey(Record record, Change change) {
     change.isAtKey = true;
     if (mode == Layout.Mode.CHANGES && record.key() != null) {
-      ReadReport.duringKey(
-          () -> change.key = reader.read(record, true) instanceof Datum key ? key.asKey() : null);
+      change.isKeyExact =
+          ReadReport.duringKey(
+              () ->
+                  change.key = reader.read(record, true) instanceof Datum key ? key.asKey() : null);
     }
     change.isKeyRead = true;
   }

@@ -295,7 +295,7 @@ final class TableWriter implements AutoCloseable {
     read.guardAgainstCompaction(layout.mode(), hasRows, firstLoad);
     Position begin = read.position(0, Map.of());
     errors.skipKnown(begin);
-    var keys = new ChangeKeys(table, losses, config.isFinalized());
+    var keys = new ChangeKeys(table, losses, config.isFinalized(), config.keepsInexact());
     isLearning =
         layout.mode() == Layout.Mode.CHANGES
             && keys.learnInherited(begin, upTo(begin, config, bounds), reader, turns(1));

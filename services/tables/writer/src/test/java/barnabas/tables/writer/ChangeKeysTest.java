@@ -1,6 +1,7 @@
 package barnabas.tables.writer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import barnabas.tables.catalog.WriterOptions;
 import barnabas.tables.columns.KafkaColumns;
@@ -13,9 +14,16 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Debezium's changes with several key schemas in one topic.
 class ChangeKeysTest {
+  private static final String TIME = "string','name':'io.debezium.time.ZonedTimestamp";
+  private static final String EXACT_TIME = "'2026-12-20T10:00:00.123456Z'";
+  private static final String FINER_TIME = "'2026-12-20T10:00:00.1234561Z'";
+
   @TempDir Path folder;
   @AutoClose TableRig rig;
 
@@ -40,16 +48,48 @@ class ChangeKeysTest {
     assertThat(topic.verify().differences()).isZero();
   }
 
-  @Test
-  void keysThatDifferBelowAMicrosecondAreRejectedInsteadOfMerged() {
-    var topic = rig.topic();
-    String type = "string','name':'io.debezium.time.ZonedTimestamp";
-    change(topic, "users", "at", type, "'2026-12-20T10:00:00.1234561Z'", "a");
-    change(topic, "users", "at", type, "'2026-12-20T10:00:00.1234562Z'", "b");
-    change(topic, "users", "at", type, "'2026-12-20T10:00:00.123457Z'", "c");
+  /// The first key is exact. The others are rounded to it when they are read.
+  static Stream<Arguments> keysThatAreEqualWhenRounded() {
+    return Stream.of(
+        arguments(TIME, EXACT_TIME, FINER_TIME, "'2026-12-20T10:00:00.1234562Z'"),
+        arguments("string", "'a?'", "'a\\ud800'", "'a\\ud801'"),
+        arguments("double", "0.5", "0.50000000000000000001", "0.50000000000000000002"),
+        arguments("int32", "1", "1,'other':1", "1,'other':2"));
+  }
 
-    assertThat(topic.write().rows()).containsExactly("c");
-    assertThat(topic.reasons()).hasSize(2).allMatch(each -> each.contains("below a microsecond"));
+  @ParameterizedTest
+  @MethodSource("keysThatAreEqualWhenRounded")
+  void anInexactKeyNeverReplacesOrDeletesTheRowOfAnotherKey(
+      String type, String exact, String second, String third) {
+    var rejecting = rig.topic();
+    var keeping = rig.topic("iceberg.inexact.records=keep");
+    for (var topic : List.of(rejecting, keeping)) {
+      change(topic, "users", "id", type, exact, "exact");
+      change(topic, "users", "id", type, second, "old");
+      change(topic, "users", "id", type, third, "deleted");
+      topic.write();
+      change(topic, "users", "id", type, second, "new");
+      change(topic, "users", "id", type, third, null);
+      topic.write();
+      assertThat(topic.verify().differences()).isZero();
+    }
+
+    assertThat(rejecting.rows()).containsExactly("exact");
+    assertThat(rejecting.reasons()).hasSize(3);
+    assertThat(keeping.rows()).containsExactly("exact", "new");
+  }
+
+  @Test
+  void aTableWithRowsUnderRoundedKeysStillRoundsKeysAfterFinalize() {
+    var topic = rig.topic(WriterOptions.FINALIZED + "=false", "iceberg.inexact.records=keep");
+    change(topic, "users", "at", TIME, FINER_TIME, "old");
+    topic.write();
+
+    topic.configs.put(WriterOptions.FINALIZED, "true");
+    change(topic, "users", "at", TIME, FINER_TIME, "new");
+
+    assertThat(topic.write().rows()).containsExactly("new");
+    assertThat(topic.verify().differences()).isZero();
   }
 
   @Test
