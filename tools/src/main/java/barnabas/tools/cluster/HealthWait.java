@@ -4,6 +4,9 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.Durations;
 import barnabas.admin.text.ToolFailure;
 import barnabas.tools.output.Terminal;
+import barnabas.wire.ErrorCode;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Polls until a health check passes, and prints why it is waiting. Owned by one command.
@@ -14,6 +17,8 @@ record HealthWait(BlockingAdmin admin, Terminal terminal, long limitMs) {
   private static final long QUIET_MS = 2_000;
 
   private static final long LINE_PAUSE_MS = 5_000;
+  private static final Set<ErrorCode> UNANSWERED =
+      Set.of(ErrorCode.REQUEST_TIMED_OUT, ErrorCode.NETWORK_EXCEPTION);
 
   /// Polls until the check has passed continuously for `steadyMs`.
   ///
@@ -21,6 +26,15 @@ record HealthWait(BlockingAdmin admin, Terminal terminal, long limitMs) {
   /// @return the last result of the check
   /// @throws ToolFailure if the check still fails at the time limit
   <T> T until(long steadyMs, Supplier<T> poll) {
+    return until(steadyMs, _ -> true, poll);
+  }
+
+  /// Repeats a request that changes nothing until a node answers. A refusal is thrown at once.
+  <T> T untilAnswered(Supplier<T> request) {
+    return until(0, failure -> UNANSWERED.contains(failure.code()), request);
+  }
+
+  private <T> T until(long steadyMs, Predicate<ToolFailure> mayPass, Supplier<T> poll) {
     long beganMs = nowMs();
     long unreachableMs = beganMs;
     long nextLineMs = beganMs + QUIET_MS;
@@ -32,6 +46,9 @@ record HealthWait(BlockingAdmin admin, Terminal terminal, long limitMs) {
           return seen;
         }
       } catch (ToolFailure problem) {
+        if (!mayPass.test(problem)) {
+          throw problem;
+        }
         unreachableMs = nowMs();
         String reason = String.valueOf(problem.getMessage());
         if (unreachableMs - beganMs >= limitMs) {

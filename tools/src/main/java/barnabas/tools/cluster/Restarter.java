@@ -49,7 +49,7 @@ sealed interface Restarter {
                         new NodeAdmin(one, node.id(), node.address())
                             .restart(node.startedMs(), validateOnly, reply)));
       } catch (ToolFailure e) {
-        throw new ToolFailure(refusal + e.getMessage());
+        throw new ToolFailure(e.code(), refusal + e.getMessage());
       }
     }
   }

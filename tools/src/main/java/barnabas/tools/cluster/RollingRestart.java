@@ -101,7 +101,11 @@ final class RollingRestart {
               ? hold.until(0, () -> nodes.facts(cluster, id))
               : nodes.facts(cluster, id);
       String runs = NodeSnapshot.releaseName(node.release());
-      String target = NodeSnapshot.releaseName(restarter.target(node));
+      String target =
+          NodeSnapshot.releaseName(
+              options.execute
+                  ? hold.untilAnswered(() -> restarter.target(node))
+                  : restarter.target(node));
       if (aim == Goal.UPGRADE && runs.equals(target)) {
         table.add(id, runs, target, "done", null);
       } else {
