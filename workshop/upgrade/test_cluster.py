@@ -94,6 +94,8 @@ class Upgrade(unittest.TestCase):
         self.assertIn("upgrade", self.cluster.tool("cluster finalize --execute", code=1))
         self.phase("mixed", upgraded=(3,))
         self.assertIn(f"{NEW_KEY} has no effect", self.cluster.log(3))
+        # The controller runs the previous release, which would store the key. So node 3 itself must refuse it.
+        self.assertIn("finalize", self.cluster.tool("configs set --broker 3 standby.max.point.age.ms=5", code=1))
 
     def upgrade(self):
         self.cluster.tool("cluster upgrade --execute")
