@@ -214,7 +214,10 @@ public final class GroupCoordinator implements Coordinator {
           "{}: groups loaded: {} ({} with members), in {} ms",
           context.name(),
           count,
-          classicGroups.all().size() + consumerGroups.count(),
+          classicGroups.all().size()
+              + consumerGroups.count()
+              + shareMembers.groupCount()
+              + streamsSessions.groupCount(),
           (context.loop().nanos() - beganNanos) / CoordinatorContext.NANOS_PER_MS);
     }
   }

@@ -64,6 +64,11 @@ public final class ShareMembers {
                     .forEach(id -> session(new Key(groupId, id)).resume(graceMs)));
   }
 
+  /// The groups that have members.
+  public long groupCount() {
+    return sessions.keySet().stream().map(Key::groupId).distinct().count();
+  }
+
   /// Ends all sessions.
   public void drop() {
     sessions.values().forEach(MemberSession::end);

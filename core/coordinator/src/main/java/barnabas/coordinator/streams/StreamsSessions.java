@@ -45,6 +45,11 @@ public final class StreamsSessions {
     }
   }
 
+  /// The groups that have members.
+  public int groupCount() {
+    return groups.size();
+  }
+
   /// Ends all sessions.
   public void drop() {
     groups.values().forEach(group -> group.members.values().forEach(this::end));
