@@ -299,15 +299,26 @@ public final class Admin {
   /// Asks all brokers in turn, and concatenates the lists in their responses.
   <R extends ResponseMessage, E> void everywhere(
       Call<R> call, Function<R, List<E>> list, Reply<List<E>> outcome) {
+    everywhere(call, ErrorCode::firstIn, list, outcome);
+  }
+
+  /// The same for a response in which not every error counts.
+  <R extends ResponseMessage, E> void everywhere(
+      Call<R> call,
+      Function<R, ErrorCode> error,
+      Function<R, List<E>> list,
+      Reply<List<E>> outcome) {
     describe(
         List.of(),
         outcome.after(
-            all -> askNext(all.brokers().keySet().iterator(), call, list, List.of(), outcome)));
+            all ->
+                askNext(all.brokers().keySet().iterator(), call, error, list, List.of(), outcome)));
   }
 
   private <R extends ResponseMessage, E> void askNext(
       Iterator<Integer> brokers,
       Call<R> call,
+      Function<R, ErrorCode> error,
       Function<R, List<E>> list,
       List<E> found,
       Reply<List<E>> outcome) {
@@ -318,11 +329,14 @@ public final class Admin {
     int id = brokers.next();
     this.<R, R>until(
         reply -> cluster.send(id, call, reply),
-        Part.whole(response -> ErrorCode.firstIn(response) + " from broker " + id),
+        new Part<>(
+            List::of,
+            response -> error.apply(response).code(),
+            response -> error.apply(response) + " from broker " + id),
         outcome.after(
             response -> {
               List<E> more = Stream.concat(found.stream(), list.apply(response).stream()).toList();
-              askNext(brokers, call, list, more, outcome);
+              askNext(brokers, call, error, list, more, outcome);
             }));
   }
 

@@ -47,12 +47,17 @@ public final class GroupAdmin {
     this.admin = admin;
   }
 
-  /// All groups of all brokers.
+  /// All groups of all brokers. It lacks those whose coordinator is offline, or is just changing.
   public void list(Reply<List<ListGroupsResponse.ListedGroup>> outcome) {
     admin.everywhere(
         admin.call(ListGroupsRequest.DEFAULT, ListGroupsResponse.class),
         ListGroupsResponse::groups,
         outcome);
+  }
+
+  /// As [#list], but waits for such coordinators, and fails instead of lacking a group.
+  public void listComplete(Reply<List<ListGroupsResponse.ListedGroup>> outcome) {
+    new CoordinatorListing(admin, "__consumer_offsets").complete(this::list, outcome);
   }
 
   /// Describes a group's state and members. An unknown group is `Dead`.

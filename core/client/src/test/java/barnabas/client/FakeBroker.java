@@ -11,6 +11,8 @@ import barnabas.wire.FetchRequest;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.Frame;
 import barnabas.wire.InitProducerIdResponse;
+import barnabas.wire.ListGroupsRequest;
+import barnabas.wire.ListGroupsResponse;
 import barnabas.wire.ListOffsetsRequest;
 import barnabas.wire.ListOffsetsResponse;
 import barnabas.wire.MetadataRequest;
@@ -52,9 +54,11 @@ final class FakeBroker {
   List<String> hosts = List.of(ADDRESS.host());
   int leader = 1;
   int leaderEpoch = 1;
+  private final String host;
   private long lastProducerId = 900;
 
   FakeBroker(SimNode node) {
+    host = node.name();
     node.network()
         .listen(
             node.loop("broker"),
@@ -138,10 +142,18 @@ final class FakeBroker {
       case ProduceRequest r -> produce(r, session);
       case FetchRequest r -> fetch(r);
       case ListOffsetsRequest r -> listOffsets(r);
+      case ListGroupsRequest r -> listGroups();
       case barnabas.wire.InitProducerIdRequest r ->
           InitProducerIdResponse.DEFAULT.withProducerId(++lastProducerId);
       default -> throw new IllegalArgumentException("not served: " + request.apiKey());
     };
+  }
+
+  /// The leader coordinates the only group.
+  private ListGroupsResponse listGroups() {
+    boolean leads = hosts.indexOf(host) + 1 == leader;
+    return ListGroupsResponse.DEFAULT.withGroups(
+        leads ? List.of(ListGroupsResponse.ListedGroup.DEFAULT.withGroupId("g")) : List.of());
   }
 
   private ApiVersionsResponse versions() {

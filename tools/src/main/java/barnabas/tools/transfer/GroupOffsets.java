@@ -53,12 +53,14 @@ public record GroupOffsets(
   }
 
   public static List<ListGroupsResponse.ListedGroup> groupsOf(Endpoint cluster) {
-    return cluster.ask((one, reply) -> one.groups().list(reply));
+    return cluster.ask((one, reply) -> one.groups().listComplete(reply));
   }
 
-  /// The ids of the groups that have members.
+  /// The ids of the groups that have members. Also answers while a coordinator is offline.
   public static SortedSet<String> runningIn(Endpoint cluster) {
-    return groupsOf(cluster).stream()
+    return cluster
+        .<List<ListGroupsResponse.ListedGroup>>ask((one, reply) -> one.groups().list(reply))
+        .stream()
         .filter(GroupAdmin::hasMembers)
         .map(ListGroupsResponse.ListedGroup::groupId)
         .collect(Collectors.toCollection(TreeSet::new));
