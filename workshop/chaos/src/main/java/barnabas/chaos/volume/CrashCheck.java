@@ -20,6 +20,11 @@ public final class CrashCheck {
   private static final String KILLS = "kills";
   private static final String CUTS = "power cuts";
   private static final String LOSSY_CUTS = CUTS + " that dropped an unsynced file";
+
+  /// Journal writes overlap only on a volume with a long latency, and a short run has few rounds.
+  /// So volumes with less than this are skipped until that write path has had its power cut.
+  private static final int OVERLAP_LATENCY_MICROS = 700;
+
   private static final List<List<Load>> MIXES =
       List.of(
           List.of(Load.BULK),
@@ -40,6 +45,10 @@ public final class CrashCheck {
     var check = new CrashCheck(plan);
     for (long round = plan.seed(); check.hasTime(); round++) {
       var type = CloudVolume.Type.random(round);
+      if (type.latencyMicros() < OVERLAP_LATENCY_MICROS
+          && check.figures.counted(CUTS + OVERLAPPED) == 0) {
+        continue;
+      }
       System.out.println("a new volume: " + type);
       try (var cluster = new VolumeCluster(plan.folder(), 1)) {
         cluster.form(plan.launcher(), type, Load.BULK, Load.WIDE, Load.LIGHT);
