@@ -3,6 +3,7 @@ package barnabas.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.compat.harness.Broker;
+import barnabas.compat.harness.Scenarios;
 import barnabas.compat.harness.Setup;
 import barnabas.harness.Ports;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -31,6 +32,11 @@ final class TableCommandsTest {
 
       assertThat(cli.attempt("tables create t --dry-run --columns", "n, m").code()).isOne();
       assertThat(cli.run("tables create t")).contains("binary", "tables rewrite t --infer");
+      // On a busy machine, `tables create` returns before the writer has written the rows.
+      Scenarios.await(
+          "three rows",
+          180,
+          () -> cli.json("tables list").findValuesAsText("rows").equals(List.of("3")));
       cli.run("topics trim t --to-offset 1 --execute");
       var refused = cli.attempt("tables rewrite t --infer");
       cli.run("tables rewrite t --infer --drop-rows");
