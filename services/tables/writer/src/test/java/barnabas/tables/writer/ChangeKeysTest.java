@@ -51,16 +51,18 @@ class ChangeKeysTest {
   /// The first key is exact. The others are rounded to it when they are read.
   static Stream<Arguments> keysThatAreEqualWhenRounded() {
     return Stream.of(
-        arguments(TIME, EXACT_TIME, FINER_TIME, "'2026-12-20T10:00:00.1234562Z'"),
-        arguments("string", "'a?'", "'a\\ud800'", "'a\\ud801'"),
-        arguments("double", "0.5", "0.50000000000000000001", "0.50000000000000000002"),
-        arguments("int32", "1", "1,'other':1", "1,'other':2"));
+        arguments(
+            TIME, EXACT_TIME, FINER_TIME, "'2026-12-20T10:00:00.1234562Z'", "below a microsecond"),
+        arguments("string", "'a?'", "'a\\ud800'", "'a\\ud801'", "not valid Unicode"),
+        arguments(
+            "double", "0.5", "0.50000000000000000001", "0.50000000000000000002", "more digits"),
+        arguments("int32", "1", "1,'other':1", "1,'other':2", "lacks the field other"));
   }
 
   @ParameterizedTest
   @MethodSource("keysThatAreEqualWhenRounded")
   void anInexactKeyNeverReplacesOrDeletesTheRowOfAnotherKey(
-      String type, String exact, String second, String third) {
+      String type, String exact, String second, String third, String reason) {
     var rejecting = rig.topic();
     var keeping = rig.topic("iceberg.inexact.records=keep");
     for (var topic : List.of(rejecting, keeping)) {
@@ -75,13 +77,14 @@ class ChangeKeysTest {
     }
 
     assertThat(rejecting.rows()).containsExactly("exact");
-    assertThat(rejecting.reasons()).hasSize(3);
+    assertThat(rejecting.reasons()).hasSize(3).allMatch(each -> each.contains(reason));
     assertThat(keeping.rows()).containsExactly("exact", "new");
   }
 
   @Test
   void aTableWithRowsUnderRoundedKeysStillRoundsKeysAfterFinalize() {
     var topic = rig.topic(WriterOptions.FINALIZED + "=false", "iceberg.inexact.records=keep");
+    change(topic, "users", "at", TIME, EXACT_TIME, "exact");
     change(topic, "users", "at", TIME, FINER_TIME, "old");
     topic.write();
 
