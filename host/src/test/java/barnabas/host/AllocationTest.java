@@ -39,6 +39,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// compiler.
 class AllocationTest {
   private static final long PRODUCE_BYTES_MAX = 7 << 10;
+
+  /// On a saturated disk, each large append also has a write and a sync of its segment, and a copy
+  /// of its last partial sector (ADR 35).
+  private static final long SATURATED_PRODUCE_BYTES_MAX = 16 << 10;
+
   private static final long FETCH_BYTES_MAX = 5 << 10;
 
   private static final short VERSION = 12;
@@ -76,8 +81,15 @@ class AllocationTest {
   @ValueSource(ints = {1, 150, 2_000})
   void aProduceRequestAllocatesLittleHoweverManyRecordsItHas(int records) throws Throwable {
     ByteBuffer batch = batch(records);
+    long journalBefore = journalBytes();
 
-    assertThat(bytesOf(() -> produce(batch))).isBetween(1L, PRODUCE_BYTES_MAX);
+    long allocated = bytesOf(() -> produce(batch));
+
+    // Only a saturated disk makes the journal take less than the records' bytes.
+    boolean wasSaturated =
+        journalBytes() - journalBefore < (long) ROUNDS * REQUESTS * batch.remaining();
+    assertThat(allocated)
+        .isBetween(1L, wasSaturated ? SATURATED_PRODUCE_BYTES_MAX : PRODUCE_BYTES_MAX);
   }
 
   @ParameterizedTest
@@ -107,6 +119,14 @@ class AllocationTest {
     long[] ids = foreign.stream().mapToLong(Thread::threadId).toArray();
     return threads.getTotalThreadAllocatedBytes()
         - Arrays.stream(threads.getThreadAllocatedBytes(ids)).filter(bytes -> bytes > 0).sum();
+  }
+
+  private long journalBytes() {
+    return server.meter().counters().stream()
+        .filter(counter -> counter.name().equals("journal_bytes"))
+        .findFirst()
+        .orElseThrow()
+        .value();
   }
 
   private static ByteBuffer batch(int records) {
