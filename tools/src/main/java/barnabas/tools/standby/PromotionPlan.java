@@ -49,7 +49,7 @@ record PromotionPlan(
       return new PromotionPlan(state, null, fault, List.of(), new TreeSet<>());
     }
     PointReplay.Preview preview = last.preview();
-    SortedSet<String> busy = GroupOffsets.runningIn(standby);
+    SortedSet<String> busy = GroupOffsets.knownToRunIn(standby);
     busy.retainAll(preview.groups().stream().map(StagedGroup::groupId).collect(Collectors.toSet()));
     return new PromotionPlan(
         state,

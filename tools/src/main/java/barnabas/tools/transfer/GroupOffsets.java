@@ -56,11 +56,18 @@ public record GroupOffsets(
     return cluster.ask((one, reply) -> one.groups().listComplete(reply));
   }
 
-  /// The ids of the groups that have members. Also answers while a coordinator is offline.
+  /// The ids of all groups that have members. Waits for a coordinator that is offline.
   public static SortedSet<String> runningIn(Endpoint cluster) {
-    return cluster
-        .<List<ListGroupsResponse.ListedGroup>>ask((one, reply) -> one.groups().list(reply))
-        .stream()
+    return idsWithMembers(groupsOf(cluster));
+  }
+
+  /// As [#runningIn], but leaves out the groups of a coordinator that is offline.
+  public static SortedSet<String> knownToRunIn(Endpoint cluster) {
+    return idsWithMembers(cluster.ask((one, reply) -> one.groups().list(reply)));
+  }
+
+  private static SortedSet<String> idsWithMembers(List<ListGroupsResponse.ListedGroup> groups) {
+    return groups.stream()
         .filter(GroupAdmin::hasMembers)
         .map(ListGroupsResponse.ListedGroup::groupId)
         .collect(Collectors.toCollection(TreeSet::new));
