@@ -16,6 +16,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,11 +24,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Fills the limits of a broker process's heap together (ADR 34).
 @Tag("slow")
 class FullHeapTest {
-  @ParameterizedTest
-  @ValueSource(ints = {128, 512})
+  @Test
   @Timeout(360)
-  void aProducerAndAConsumerGoOnWhileOthersFillTheLimits(int heapMib) throws Exception {
-    run(heapMib, 1);
+  void aProducerAndAConsumerGoOnWhileOthersFillTheLimits() throws Exception {
+    run(128, 1);
+  }
+
+  @Test
+  @Tag("heap")
+  @Timeout(360)
+  void theSameWithALargerHeap() throws Exception {
+    run(512, 1);
   }
 
   @ParameterizedTest
