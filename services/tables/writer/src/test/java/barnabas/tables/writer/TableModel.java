@@ -310,15 +310,17 @@ final class TableModel {
 
   private void checkVerification(Predicate<Sent> isPresent) {
     TableStatus.Verification verdict = table.verify();
-    // The row of a record that a restore took away can't be checked once compaction has removed
-    // the record that now has its offset.
+    // The row of a record that a restore took away can't be checked once the record that now has
+    // its offset is gone. With keys, that holds only before the log's start: after it, compaction
+    // would have left a newer record of the row's key.
     List<List<Sent>> history = topic.history();
+    List<Sent> checkable = hasKeys ? rowsFromLogStart() : List.of();
     List<Sent> known =
-        state.rows.stream().filter(row -> history.get(row.partition()).contains(row)).toList();
+        state.rows.stream()
+            .filter(row -> history.get(row.partition()).contains(row) || checkable.contains(row))
+            .toList();
     boolean areUnchecked =
-        !hasKeys
-            && verdict.differences() == 0
-            && verdict.unchecked() >= state.rows.size() - known.size();
+        verdict.differences() == 0 && verdict.unchecked() >= state.rows.size() - known.size();
     assertThat(verdict.differences() == 0)
         .as("the verdict %s", table.writer.status())
         .isEqualTo(equalsTopic(isPresent, areUnchecked ? known : state.rows));
@@ -476,6 +478,14 @@ final class TableModel {
       found.add(record);
     }
     return found;
+  }
+
+  /// The records of the rows whose offsets are not before their partition's start.
+  private List<Sent> rowsFromLogStart() {
+    return TableRig.read(table.table()).stream()
+        .filter(row -> (long) TableRig.kafka(row, "offset") >= topic.start(source(row).partition()))
+        .map(this::source)
+        .toList();
   }
 
   private Sent source(Record row) {
