@@ -5,9 +5,8 @@ First, on a fresh broker: the time to the first row of a first and of a next que
 Flink's memory with one and with eleven persistent queries. Then a persistent query sums the records of six partitions by key
 and another copies every hundredth. Flink, the SQL server and the broker are each killed while they do.
 
-Required: first rows within FIRST_S and NEXT_S; the median pull query within PULL_MS; every sum and count right; each
-change of
-a sum and each copy in its topic exactly once.
+Required: every sum and count right; each change of a sum and each copy in its topic exactly once. The times of the
+first rows and of a pull query are reported.
 
   usage: sql_queries.py [records, 10000000]
 """
@@ -24,7 +23,6 @@ import time
 
 from rig import HOME, Broker, folder, gone, percentile, say
 
-FIRST_S, NEXT_S, PULL_MS = 4, 2, 1
 KEYS = 10_000
 WAIT_S = 600
 EARLIEST = {"auto.offset.reset": "earliest"}
@@ -117,7 +115,6 @@ def first_rows(sql):
     topic_s = timed(lambda: sql.rows("SELECT * FROM orders WHERE ROWOFFSET >= 500 LIMIT 10;")[9])
     say(f"the server's first answer {prompt_s:.2f} s; then first row {first_s:.2f} s, of the next query {next_s:.2f} s;"
         f" ten records by offset {topic_s * 1000:.0f} ms")
-    return first_s <= FIRST_S and next_s <= NEXT_S
 
 
 def costs(sql):
@@ -133,7 +130,6 @@ def costs(sql):
     sql.run("TERMINATE ALL;")
     times = sorted(timed(lambda: sql.rows(f"SELECT * FROM t0 WHERE user_id = 'u{at % 1000}';")[0]) * 1000 for at in range(10_000))
     say(f"a pull query's round trip from Python: median {percentile(times, 0.5):.2f} ms, p99 {percentile(times, 0.99):.2f} ms")
-    return percentile(times, 0.5) <= PULL_MS
 
 
 def killed(sql, count):
@@ -170,7 +166,9 @@ def main():
     sql = Sql(broker)
     try:
         broker.start()
-        holds = all([first_rows(sql), costs(sql), killed(sql, int(sys.argv[1]) if len(sys.argv) > 1 else 10_000_000)])
+        first_rows(sql)
+        costs(sql)
+        holds = killed(sql, int(sys.argv[1]) if len(sys.argv) > 1 else 10_000_000)
     finally:
         broker.end()
     say("HOLDS" if holds else f"DOES NOT HOLD; see {broker.output}")

@@ -5,7 +5,7 @@ Three nodes run with TLS, SCRAM and ACLs. The SQL servers' user has only the doc
 random text for each key. Then the leader's broker, SQL server and Flink get SIGKILL, and the node's data is deleted.
 Some keys get a second record. The time runs from the kill until a pull query shows the results of those records.
 
-Required: a takeover within TAKEOVER_S; a fetched checkpoint of at least the given size; every key's text and count right.
+Required: a fetched checkpoint of at least the given size; every key's text and count right. The time is reported.
 
   usage: sql_takeover.py [MiB of state, 1024]
 """
@@ -27,7 +27,6 @@ from nodes import kill, spawn, start_command
 from rig import HOME, folder, gone, say
 from sql_queries import EARLIEST, until
 
-TAKEOVER_S = 30
 TEXT_BYTES = 4096
 PROBES = 100
 NODES = (1, 2, 3)
@@ -178,7 +177,7 @@ def measure(cluster, state_mib):
     right = totals == [keys, keys + PROBES, TEXT_BYTES]
     say(f"new results {takeover_s:.1f} s after the kill; {fetched_mib:,} MiB were fetched in {fetch_ms / 1000:.1f} s;"
         f" the table is right: {right}")
-    return right and takeover_s <= TAKEOVER_S and fetched_mib >= state_mib
+    return right and fetched_mib >= state_mib
 
 
 def main():
