@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.world.DeviceModel;
 import barnabas.world.DeviceModel.Kind;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -103,6 +104,32 @@ final class DeviceModelTest {
 
     run(20_000, Kind.SYNCED_WRITE, 500_000, 5 * MS);
     assertThat(model.device().commitBytesMin()).isLessThan(30_000);
+  }
+
+  /// Another program, such as a second broker, takes most of the device for a moment.
+  @Test
+  void aFewSlowPeriodsDoNotMakeSlowCommitsSeemFasterThanTheJournal() {
+    var random = new SplittableRandom(1);
+    for (int round = 0; round < 50; round++) {
+      now += 10_000 * MS;
+      // The journal stores 100 MB/s, on a device that is idle for a tenth of the time.
+      for (long end = now + random.nextInt(3_000, 6_000) * MS; now < end; now += MS / 2) {
+        request(Kind.SYNCED_WRITE, 1_000_000, 9 * MS / 2);
+      }
+      assertThat(model.device().saturated()).isFalse();
+      int slowBytes = random.nextInt(200_000, 700_000);
+      while (!model.device().saturated()) {
+        request(Kind.SYNCED_WRITE, slowBytes, 5 * MS);
+      }
+
+      int commitBytes = random.nextInt(30_000, 60_000);
+      int committingMs = 0;
+      for (; Route.of(true, commitBytes, model.device()) == Route.COMMIT; committingMs += 10) {
+        commit(10, commitBytes);
+      }
+
+      assertThat(committingMs).as("round %d", round).isBetween(1, 1_000);
+    }
   }
 
   @Test

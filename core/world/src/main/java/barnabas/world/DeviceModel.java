@@ -20,6 +20,9 @@ public final class DeviceModel {
   /// Long enough for several flushes of a slow log.
   private static final double WRITTEN_AVERAGE_NANOS = 2e9;
 
+  /// Long enough that a few slow periods hardly lower the sustained rate.
+  private static final double SUSTAINED_AVERAGE_NANOS = 1e9;
+
   /// A device that is idle for longer is not what limits the appends. Commits would then save no
   /// time, and they take more CPU time than the journal.
   private static final double QUEUED_BUSY_SHARE = 0.95;
@@ -93,7 +96,10 @@ public final class DeviceModel {
 
   private double bytesPerSecond;
 
-  /// The bandwidth when the device last became saturated.
+  /// The moving average of the rates of the periods without commits.
+  private double sustainedRate;
+
+  /// The rate when the device last became saturated.
   private double saturationRate;
 
   private boolean wasQueued;
@@ -204,13 +210,19 @@ public final class DeviceModel {
     // The first period with a queue includes the burst.
     boolean atLimit = queued && (wasQueued || saturated);
     double rate = period.bytes * 1e9 / nanos;
+    if (!committed) {
+      sustainedRate += (rate - sustainedRate) * Math.min(1, nanos / SUSTAINED_AVERAGE_NANOS);
+    }
+    // On a shared device, the periods with a queue are those in which other programs took most.
+    // Compared with such a period alone, commits that are slower than the journal would seem fast.
+    double bandwidth = Math.max(rate, sustainedRate);
     if (atLimit && !saturated) {
       boolean agrees = Math.abs(rate - saturationRate) <= AGREEING_DIFFERENCE_MAX * rate;
       commitPeriodsMax = agrees ? COMMIT_PERIODS_MAX : UNCONFIRMED_COMMIT_PERIODS_MAX;
       saturationRate = rate;
-      bytesPerSecond = rate;
+      bytesPerSecond = bandwidth;
     } else if (atLimit || rate > bytesPerSecond) {
-      bytesPerSecond += (rate - bytesPerSecond) / 2;
+      bytesPerSecond += (bandwidth - bytesPerSecond) / 2;
     }
     writtenBytesPerSecond +=
         (period.writtenBytes * 1e9 / nanos - writtenBytesPerSecond)
