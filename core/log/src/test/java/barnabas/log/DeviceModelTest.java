@@ -165,6 +165,26 @@ final class DeviceModelTest {
     assertThat(committingMs).isBetween(1L, 3_000L);
   }
 
+  /// Flushes saturate the device in waves, and each trial begins with the appends that have waited.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void trialsThatKeepFailingTakeLittleOfTheTimeEvenIfTheDeviceIsOftenIdle(int seed) {
+    var random = new SplittableRandom(seed);
+    long committingMs = 0;
+    while (now < 120_000 * MS) {
+      run(random.nextInt(250, 500), Kind.SYNCED_WRITE, 500_000, 5 * MS);
+      for (int ms = 0; Route.of(true, 35_000, model.device()) == Route.COMMIT; ms += 10) {
+        commit(10, ms < 150 ? 100_000 : 35_000);
+        committingMs += 10;
+      }
+      for (long end = now + random.nextInt(300, 900) * MS; now < end; now += 2 * MS) {
+        request(Kind.SYNCED_WRITE, 100_000, MS);
+      }
+    }
+
+    assertThat(committingMs).isBetween(1L, 10_000L);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {60_000, 150_000})
   void theJournalIsTriedAgainSoonUntilTwoMeasurementsAgree(int commitBytes) {

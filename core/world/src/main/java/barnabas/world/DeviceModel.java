@@ -20,7 +20,7 @@ public final class DeviceModel {
   /// Long enough for several flushes of a slow log.
   private static final double WRITTEN_AVERAGE_NANOS = 2e9;
 
-  /// Long enough that a few slow periods hardly lower the sustained rate.
+  /// Long enough that a few slow periods hardly lower the sustained rate and busy share.
   private static final double SUSTAINED_AVERAGE_NANOS = 1e9;
 
   /// A device that is idle for longer is not what limits the appends. Commits would then save no
@@ -68,8 +68,13 @@ public final class DeviceModel {
   private static final int BACKOFF_PERIODS_MAX = 256;
   private static final int BACKOFF_FACTOR = 4;
 
-  /// Below this busy share, the load at which commits have failed counts as over.
-  private static final double LOADED_BUSY_SHARE = 0.5;
+  /// A trial's first commits are large, since they take the appends that waited in the queue. So
+  /// only the periods after these count as a success, and shorten the backoff.
+  private static final int FIRST_COMMIT_PERIODS = 10;
+
+  /// Below this sustained busy share, the load at which commits have failed counts as over. A
+  /// single period says little, since the device is mostly idle between two waves of flushes.
+  private static final double LOADED_BUSY_SHARE = 0.25;
 
   /// The time constant with which failed commits are then forgotten.
   private static final double FORGETTING_NANOS = 10.0 * PERIOD_NANOS;
@@ -96,8 +101,10 @@ public final class DeviceModel {
 
   private double bytesPerSecond;
 
-  /// The moving average of the rates of the periods without commits.
+  /// The moving averages of the periods without commits.
   private double sustainedRate;
+
+  private double sustainedBusyShare;
 
   /// The rate when the device last became saturated.
   private double saturationRate;
@@ -211,7 +218,9 @@ public final class DeviceModel {
     boolean atLimit = queued && (wasQueued || saturated);
     double rate = period.bytes * 1e9 / nanos;
     if (!committed) {
-      sustainedRate += (rate - sustainedRate) * Math.min(1, nanos / SUSTAINED_AVERAGE_NANOS);
+      double weight = Math.min(1, nanos / SUSTAINED_AVERAGE_NANOS);
+      sustainedRate += (rate - sustainedRate) * weight;
+      sustainedBusyShare += ((double) period.busyNanos / nanos - sustainedBusyShare) * weight;
     }
     // On a shared device, the periods with a queue are those in which other programs took most.
     // Compared with such a period alone, commits that are slower than the journal would seem fast.
@@ -232,7 +241,7 @@ public final class DeviceModel {
       compareWithJournal();
     } else {
       recordShare = JOURNAL_RECORD_SHARE;
-      if (period.busyNanos < LOADED_BUSY_SHARE * nanos) {
+      if (sustainedBusyShare < LOADED_BUSY_SHARE) {
         forgetFailedCommits(nanos);
       }
     }
@@ -271,7 +280,7 @@ public final class DeviceModel {
               Math.max(2 * commitBytesMin, 4.0 * period.committedBytes / period.commits));
       backoffPeriods = Math.min(BACKOFF_PERIODS_MAX, BACKOFF_FACTOR * backoffPeriods);
       recordShare = JOURNAL_RECORD_SHARE;
-    } else if (recordShare > JOURNAL_RECORD_SHARE) {
+    } else if (recordShare > JOURNAL_RECORD_SHARE && commitPeriods >= FIRST_COMMIT_PERIODS) {
       backoffPeriods = Math.max(BACKOFF_PERIODS_MIN, backoffPeriods - 1);
     }
   }
