@@ -2,11 +2,11 @@ import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { slug } from "github-slugger";
 import type MarkdownIt from "markdown-it";
 import { defineConfig } from "vitepress";
-import { brokenLinks } from "../src/links";
-import { Manual } from "../src/Manual";
-import { manualMarkdown } from "../src/markdown";
-import { BASE, OUTPUT, REPOSITORY, STAGE } from "../src/places";
-import { miniSearch } from "../src/search";
+import { brokenLinks } from "../src/links.ts";
+import { Manual } from "../src/Manual.ts";
+import { manualMarkdown } from "../src/markdown.ts";
+import { BASE, OUTPUT, REPOSITORY, STAGE } from "../src/places.ts";
+import { miniSearch } from "../src/search.ts";
 
 const manual = new Manual(REPOSITORY);
 const sidebar = manual.navigation();

@@ -14,8 +14,10 @@ const parser = new MarkdownIt({ html: true });
 export class Manual {
   readonly pages: string[];
   private readonly files: string[];
+  private readonly root: string;
 
-  constructor(private readonly root: string) {
+  constructor(root: string) {
+    this.root = root;
     this.files = execFileSync("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"], {
       cwd: root,
       encoding: "utf8",

@@ -1,7 +1,7 @@
 // Serves the built site. `vitepress preview` is not used, because it listens on all interfaces.
 
 import { defineConfig } from "vite";
-import { BASE, OUTPUT } from "./places";
+import { BASE, OUTPUT } from "./places.ts";
 
 export default defineConfig({
   appType: "mpa",

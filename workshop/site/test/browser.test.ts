@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { after, afterEach, before, test } from "node:test";
 import { stripVTControlCharacters } from "node:util";
-import { Tab } from "../../../console/src/test/web/Tab";
-import { OUTPUT } from "../src/places";
+import { Tab } from "../../../console/src/test/web/Tab.ts";
+import { OUTPUT } from "../src/places.ts";
 
 const TABS = "docs/start/first-program.html";
 const RESULTS_READ = 3;

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { after, test } from "node:test";
 import MarkdownIt from "markdown-it";
-import { brokenLinks } from "../src/links";
-import { Manual } from "../src/Manual";
-import { manualMarkdown } from "../src/markdown";
+import { brokenLinks } from "../src/links.ts";
+import { Manual } from "../src/Manual.ts";
+import { manualMarkdown } from "../src/markdown.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "site-"));
 after(() => rmSync(scratch, { recursive: true }));

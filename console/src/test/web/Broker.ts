@@ -4,16 +4,18 @@ import { type AddressInfo, createServer } from "node:net";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
-/** The tests run from console/target/web-tests. */
-export const LAUNCHER = fileURLToPath(new URL("../../../barnabas", import.meta.url));
+export const LAUNCHER = fileURLToPath(new URL("../../../../barnabas", import.meta.url));
 const START_MAX_MS = 120_000;
 
 /** A process of the built product that serves a console. */
 export class Broker {
-  private constructor(
-    private readonly child: ChildProcess,
-    readonly consoleUrl: string,
-  ) {}
+  readonly consoleUrl: string;
+  private readonly child: ChildProcess;
+
+  private constructor(child: ChildProcess, consoleUrl: string) {
+    this.child = child;
+    this.consoleUrl = consoleUrl;
+  }
 
   static async start(...command: string[]): Promise<Broker> {
     const child = spawn(LAUNCHER, command, { stdio: ["ignore", "pipe", "pipe"] });

@@ -9,13 +9,12 @@ export class IdentityProvider {
   readonly users = new Map<string, string[]>();
   tokenSeconds = 600;
   down = false;
+  readonly issuer: string;
   private readonly provider: Provider;
   private readonly server = createServer((request, response) => void this.serve(request, response));
 
-  constructor(
-    readonly issuer: string,
-    page: string,
-  ) {
+  constructor(issuer: string, page: string) {
+    this.issuer = issuer;
     const key = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey.export({ format: "jwk" });
     this.provider = new Provider(issuer, {
       clients: [

@@ -11,14 +11,15 @@ const NARROW = { width: 390, height: 860 };
 
 /** A tab of Chromium. It finds things as a user does, by their text, and waits until they are there. */
 export class Tab {
+  readonly page: Page;
+  private readonly browser: Browser;
   private errors: string[] = [];
   private expectedStatus?: number;
   private readonly answers = new Map<string, string>();
 
-  private constructor(
-    private readonly browser: Browser,
-    readonly page: Page,
-  ) {
+  private constructor(browser: Browser, page: Page) {
+    this.browser = browser;
+    this.page = page;
     page.setDefaultTimeout(WAIT_MAX_MS);
     page.on("pageerror", (error) => this.errors.push(String(error)));
     page.on("dialog", (dialog) => this.errors.push(`a script has opened a dialog: ${dialog.message()}`));

@@ -4,10 +4,10 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, describe, test } from "node:test";
-import { Broker } from "./Broker.js";
-import { Tab } from "./Tab.js";
+import { Broker } from "./Broker.ts";
+import { Tab } from "./Tab.ts";
 
-const FLIGHTS = new URL("../../node_modules/vega-datasets/data/flights-20k.json", import.meta.url);
+const FLIGHTS = new URL("../../../node_modules/vega-datasets/data/flights-20k.json", import.meta.url);
 const MARKUP = '<img src=x onerror="alert(1)"><b id=injected>bold</b>';
 
 const flights: { origin: string; destination: string }[] = JSON.parse(await readFile(FLIGHTS, "utf8"));

@@ -4,8 +4,8 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, describe, test } from "node:test";
-import { Broker, freePort } from "./Broker.js";
-import { Tab } from "./Tab.js";
+import { Broker, freePort } from "./Broker.ts";
+import { Tab } from "./Tab.ts";
 
 describe("the console of a broker with remote storage", () => {
   let broker: Broker;

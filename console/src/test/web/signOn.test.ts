@@ -7,9 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, afterEach, before, describe, test } from "node:test";
 import { promisify } from "node:util";
-import { Broker, freePort, LAUNCHER } from "./Broker.js";
-import { IdentityProvider } from "./IdentityProvider.js";
-import { Tab } from "./Tab.js";
+import { Broker, freePort, LAUNCHER } from "./Broker.ts";
+import { IdentityProvider } from "./IdentityProvider.ts";
+import { Tab } from "./Tab.ts";
 
 describe("the console with sign-on", () => {
   let folder: string;
