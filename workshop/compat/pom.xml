@@ -35,40 +35,40 @@
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>provided</scope></dependency>
     <!-- To compile a Spring application, which runs with the jars of clients/spring-kafka. -->
     <dependency>
-      <groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId><version>4.1.1</version><scope>provided</scope>
+      <groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId><version>4.2.1</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.springframework</groupId><artifactId>spring-context</artifactId><version>7.0.9</version><scope>provided</scope>
+      <groupId>org.springframework</groupId><artifactId>spring-context</artifactId><version>7.1.1</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.springframework</groupId><artifactId>spring-beans</artifactId><version>7.0.9</version><scope>provided</scope>
+      <groupId>org.springframework</groupId><artifactId>spring-beans</artifactId><version>7.1.1</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.springframework</groupId><artifactId>spring-core</artifactId><version>7.0.9</version><scope>provided</scope>
+      <groupId>org.springframework</groupId><artifactId>spring-core</artifactId><version>7.1.1</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.springframework</groupId><artifactId>spring-messaging</artifactId><version>7.0.9</version><scope>provided</scope>
+      <groupId>org.springframework</groupId><artifactId>spring-messaging</artifactId><version>7.1.1</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.springframework</groupId><artifactId>spring-tx</artifactId><version>7.0.9</version><scope>provided</scope>
+      <groupId>org.springframework</groupId><artifactId>spring-tx</artifactId><version>7.1.1</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <!-- To compile a Spring Cloud Stream application, which runs with the jars of clients/spring-cloud-stream. -->
     <dependency>
-      <groupId>org.springframework.boot</groupId><artifactId>spring-boot</artifactId><version>4.1.0</version><scope>provided</scope>
+      <groupId>org.springframework.boot</groupId><artifactId>spring-boot</artifactId><version>4.2.1</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>4.1.0</version><scope>provided</scope>
+      <groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>4.2.1</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-stream</artifactId><version>5.0.2</version><scope>provided</scope>
+      <groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-stream</artifactId><version>5.1.1</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <!-- To compile a Kafka Streams application, which runs with the jars of clients/streams. -->

@@ -120,7 +120,7 @@ def sink(site: Site) -> str:
         iceberg.catalog.type=jdbc
         iceberg.catalog.uri=jdbc:sqlite:{site.folder}/catalog.db
         iceberg.catalog.warehouse={site.folder}/lake""")
-    subprocess.run([rig.HOME / "barnabas", "connect", "add", "iceberg", "--with", "org.xerial:sqlite-jdbc:3.54.1.0",
+    subprocess.run([rig.HOME / "barnabas", "connect", "add", "iceberg", "--with", "org.xerial:sqlite-jdbc:3.55.0.0",
                     "--name", "lake", "--file", site.folder / "sink", "-b", site.address],
                    check=True, stdout=subprocess.DEVNULL)
     site.send("t", range(2 * ROWS))

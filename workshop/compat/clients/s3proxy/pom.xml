@@ -11,13 +11,13 @@
     <dependency>
       <groupId>org.gaul</groupId>
       <artifactId>s3proxy</artifactId>
-      <version>4.1.0</version>
+      <version>4.4.0</version>
     </dependency>
     <!-- Maven would take the older one of Azure's client, which Jackson 3 can't work with. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
-      <version>2.22</version>
+      <version>2.23</version>
     </dependency>
   </dependencies>
 </project>

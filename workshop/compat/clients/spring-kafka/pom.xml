@@ -8,6 +8,6 @@
   <artifactId>spring-kafka</artifactId>
   <version>0.5.0</version>
   <dependencies>
-    <dependency><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId><version>4.2.0</version></dependency>
+    <dependency><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId><version>4.2.1</version></dependency>
   </dependencies>
 </project>

@@ -95,7 +95,7 @@ public final class Suites {
 
   /// On a [SecuredBroker] that the program starts.
   private static Suite secured(String name, String client, Pace pace, String folder, String main) {
-    return java(name, client, "4.3.1", pace, folder, "barnabas.compat." + main);
+    return java(name, client, "4.4.0", pace, folder, "barnabas.compat." + main);
   }
 
   /// With the newest Java client, on a broker that the program starts.
@@ -117,7 +117,7 @@ public final class Suites {
     return java(
         "kafka-tools",
         "Kafka's command-line tools",
-        "4.3.1",
+        "4.4.0",
         Pace.QUICK,
         "kafka-tools",
         "barnabas.compat.tools.KafkaToolScenarios");
@@ -128,7 +128,7 @@ public final class Suites {
     return java(
         "cluster-tools",
         "Kafka's command-line tools on three nodes",
-        "4.3.1",
+        "4.4.0",
         Pace.QUICK,
         "kafka-tools",
         "barnabas.compat.tools.ClusterToolScenarios");
@@ -156,7 +156,7 @@ public final class Suites {
     return java(
         "copier",
         "Kafka's TransactionalMessageCopier",
-        "4.3.1",
+        "4.4.0",
         Pace.LONG,
         "kafka-tools",
         "barnabas.compat.java.CopierScenarios");
@@ -166,7 +166,7 @@ public final class Suites {
     return java(
         "spring-kafka",
         "Spring for Apache Kafka (Java)",
-        "4.2.0",
+        "4.2.1",
         Pace.QUICK,
         "spring-kafka",
         "barnabas.compat.spring.SpringScenarios");
@@ -176,7 +176,7 @@ public final class Suites {
     return java(
         "spring-cloud-stream",
         "Spring Cloud Stream's Kafka binder",
-        "5.1.0",
+        "5.1.1",
         Pace.LONG,
         "spring-cloud-stream",
         "barnabas.compat.spring.SpringCloudScenarios");
@@ -198,7 +198,7 @@ public final class Suites {
     return java(
         "share-tools",
         "Kafka's tools for share groups",
-        "4.3.1",
+        "4.4.0",
         Pace.LONG,
         "kafka-tools",
         "barnabas.compat.share.ShareToolScenarios");
@@ -208,7 +208,7 @@ public final class Suites {
     return java(
         "share-spring",
         "Spring for Apache Kafka's share listener",
-        "4.2.0",
+        "4.2.1",
         Pace.LONG,
         "spring-kafka",
         "barnabas.compat.spring.SpringShareScenarios");
@@ -269,13 +269,12 @@ public final class Suites {
   }
 
   private static Suite platformatic() {
-    // The script finds a Node.js that is new enough.
     return node(
         "platformatic",
         "@platformatic/kafka (Node.js)",
-        "2.15.0",
+        "2.20.0",
         "@platformatic/kafka",
-        List.of("sh", "play.sh", "scenario.mjs"));
+        List.of("node", "scenario.mjs"));
   }
 
   /// A suite whose packages npm installs.
@@ -302,7 +301,7 @@ public final class Suites {
     return java(
         "streams-tool",
         "kafka-streams-groups",
-        "4.3.1",
+        "4.4.0",
         Pace.LONG,
         "streams-tool",
         "barnabas.compat.streams.StreamsToolScenarios");
@@ -333,7 +332,7 @@ public final class Suites {
   }
 
   private static Suite connect(String name, Pace pace, String main) {
-    return java(name, "Kafka Connect", "4.3.1", pace, "connect", "barnabas.compat.connect." + main);
+    return java(name, "Kafka Connect", "4.4.0", pace, "connect", "barnabas.compat.connect." + main);
   }
 
   /// Between the broker and an Apache Kafka that the program starts beside it.
@@ -341,7 +340,7 @@ public final class Suites {
     return java(
         "mirror-maker",
         "MirrorMaker 2, to and from Apache Kafka",
-        "4.3.1",
+        "4.4.0",
         Pace.LONG,
         "connect",
         "barnabas.compat.connect.MirrorScenarios");
@@ -359,7 +358,7 @@ public final class Suites {
 
   /// A suite whose program is a class of this module, run with the jars that a POM names.
   ///
-  /// @param folder under `clients`, with the POM
+  /// @param folder under [#CLIENTS], with the POM
   static Suite java(
       String name, String client, String version, Pace pace, String folder, String main) {
     Path jars = Checkout.TARGET.resolve(folder).toAbsolutePath();
@@ -402,7 +401,7 @@ public final class Suites {
             "-ntp",
             "-f",
             folder.toAbsolutePath().toString(),
-            "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies",
+            "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies",
             "-DincludeScope=runtime",
             "-DoutputDirectory=" + jars));
   }

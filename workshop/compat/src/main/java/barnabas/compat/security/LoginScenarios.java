@@ -55,7 +55,7 @@ public final class LoginScenarios {
   private int visits;
 
   public static void main(String[] args) throws Exception {
-    System.out.println("VERSION kafka-clients 4.3.1, the others as above");
+    System.out.println("VERSION kafka-clients 4.4.0, the others as above");
     var logins = new LoginScenarios();
     var all = new Scenarios();
     for (AuthClient visitor : AuthClient.values()) {

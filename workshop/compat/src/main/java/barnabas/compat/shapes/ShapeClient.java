@@ -61,7 +61,7 @@ enum ShapeClient {
       case KAFKA_PYTHON -> in("kafka-python", "/usr/bin/python3 -Bu read_kafka_python.py");
       case SARAMA -> in("sarama", "sh play.sh read golang-github-shopify-sarama-dev");
       case KAFKAJS -> in("kafkajs", "node read.mjs");
-      case PLATFORMATIC -> in("platformatic", "sh play.sh read.mjs");
+      case PLATFORMATIC -> in("platformatic", "node read.mjs");
       case BARNABAS ->
           new ProcessBuilder(
               Suites.jvm(

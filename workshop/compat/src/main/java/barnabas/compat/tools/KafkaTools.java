@@ -9,17 +9,14 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.utils.internals.Exit;
 
 /// Runs Kafka's command-line tools inside this process, because each would take a second or two to
 /// start. It captures their output and intercepts their exit calls.
@@ -108,33 +105,12 @@ public final class KafkaTools {
   public KafkaTools(String bootstrap, String prefix) {
     this.bootstrap = bootstrap;
     this.prefix = prefix + "-";
-    divert("setExitProcedure", arguments -> end((Integer) arguments[0]));
-    divert("setHaltProcedure", arguments -> end((Integer) arguments[0]));
-    divert("setShutdownHookAdder", arguments -> shutdownHooks.add((Runnable) arguments[1]));
+    Exit.setExitProcedure((status, _) -> end(status));
+    Exit.setHaltProcedure((status, _) -> end(status));
+    Exit.setShutdownHookAdder((_, hook) -> shutdownHooks.add(hook));
     var caught = new PrintStream(new Caught(), true, StandardCharsets.UTF_8);
     System.setOut(caught);
     System.setErr(caught);
-  }
-
-  /// Intercepts the tools' exit calls. By reflection, because the class has another package in the
-  /// version that this is compiled with.
-  private static void divert(String setter, Consumer<Object[]> ours) {
-    try {
-      for (Method each : Class.forName("org.apache.kafka.common.utils.Exit").getMethods()) {
-        if (each.getName().equals(setter)) {
-          Class<?> type = each.getParameterTypes()[0];
-          InvocationHandler handler =
-              (proxy, method, arguments) -> {
-                ours.accept(arguments);
-                return null;
-              };
-          each.invoke(
-              null, Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
-        }
-      }
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   /// Where scenarios report.

@@ -40,7 +40,7 @@ final class IcebergSinkTest {
       org.apache.iceberg:iceberg-kafka-connect:1.12.0
       --with org.apache.iceberg:iceberg-parquet:1.12.0
       --with org.apache.hadoop:hadoop-client-runtime:3.4.3
-      --with org.xerial:sqlite-jdbc:3.54.1.0
+      --with org.xerial:sqlite-jdbc:3.55.0.0
       """;
   private static final String FOR_S3 =
       """
