@@ -8,8 +8,7 @@
 #   docker exec barnabas barnabas topics list
 #
 # With --build-arg EDITION=broker, the image has no SQL, no Kafka Connect, no tables and none of Apache Kafka's tools.
-FROM eclipse-temurin:25-jdk AS build
-RUN apt-get update && apt-get install -y --no-install-recommends maven && rm -rf /var/lib/apt/lists/*
+FROM maven:3.10-eclipse-temurin-25 AS build
 COPY . /source
 # The product, with its bundled Java runtime.
 ARG EDITION=

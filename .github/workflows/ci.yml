@@ -35,9 +35,11 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - &maven
+        uses: ./.github/actions/setup-maven
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -54,6 +56,7 @@ jobs:
     steps:
       - *checkout
       - *java
+      - *maven
       - name: Build, start and install with the system's bash and tools
         run: |
           export PATH="/usr/bin:/bin:$PATH"
@@ -77,4 +80,5 @@ jobs:
     steps:
       - *checkout
       - *java
+      - *maven
       - *test-client

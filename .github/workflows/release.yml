@@ -44,6 +44,8 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - &maven
+        uses: ./.github/actions/setup-maven
       - &micromamba
         uses: mamba-org/setup-micromamba@v2
         with:
@@ -75,10 +77,11 @@ jobs:
       - *checkout
       - *trust
       - *java
+      - *maven
       - *micromamba
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - id: pages
         uses: actions/configure-pages@v5
       - run: packaging/publish common

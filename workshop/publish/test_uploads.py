@@ -142,7 +142,7 @@ class Uploads(unittest.TestCase):
         (project / "Main.java").write_text(PROGRAM)
 
         run("mvn", "-B", "-q", "--strict-checksums", f"-Dmaven.repo.local={local}", "-f", project,
-            "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies")
+            "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies")
 
         jars = project / "target/dependency"
         self.assertIn("offset 1", run(JDK / "bin/java", "-cp", jars / "*", project / "Main.java").stdout)

@@ -18,14 +18,14 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>provided</scope></dependency>
     <dependency>
-      <groupId>com.azure</groupId><artifactId>azure-storage-blob</artifactId><version>12.35.1</version>
+      <groupId>com.azure</groupId><artifactId>azure-storage-blob</artifactId><version>12.37.3</version>
       <exclusions><exclusion><groupId>com.azure</groupId><artifactId>azure-core-http-netty</artifactId></exclusion></exclusions>
     </dependency>
     <dependency>
-      <groupId>com.azure</groupId><artifactId>azure-identity</artifactId><version>1.18.4</version>
+      <groupId>com.azure</groupId><artifactId>azure-identity</artifactId><version>1.19.1</version>
       <exclusions><exclusion><groupId>com.azure</groupId><artifactId>azure-core-http-netty</artifactId></exclusion></exclusions>
     </dependency>
-    <dependency><groupId>com.azure</groupId><artifactId>azure-core-http-jdk-httpclient</artifactId><version>1.1.6</version></dependency>
+    <dependency><groupId>com.azure</groupId><artifactId>azure-core-http-jdk-httpclient</artifactId><version>1.4.0</version></dependency>
   </dependencies>
 
   <!-- target/dist is the class path of this process. -->

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /// Tests that a codec without a native library for this platform is rejected with a clear message,
-/// while everything else works. A separate JVM is configured to report such a platform.
+/// while everything else works. LZ4 and Snappy fall back to Java code. A separate JVM is configured
+/// to report such a platform.
 class UnusableCodecTest {
 
   @Test
@@ -33,8 +34,8 @@ class UnusableCodecTest {
             "NONE is taken",
             "GZIP works",
             "GZIP is taken",
-            "SNAPPY can't be used here",
-            "SNAPPY is refused: UNSUPPORTED_COMPRESSION_TYPE",
+            "SNAPPY works",
+            "SNAPPY is taken",
             "LZ4 works",
             "LZ4 is taken",
             "ZSTD can't be used here",

@@ -128,7 +128,7 @@ public record MetricsSubscription(List<String> metrics, int intervalMs, List<Rul
     Matcher repetition = Pattern.compile("([)}E]?)\\{([0-9]+)\\}").matcher(pattern);
     while (repetition.find()) {
       double count = Math.max(1, Double.parseDouble(repetition.group(2)));
-      if (repetition.group(1).isEmpty()) {
+      if ("".equals(repetition.group(1))) {
         plain += count;
       } else {
         nested *= count;

@@ -33,6 +33,8 @@ record SigningKeys(JWKSet set, Map<String, String> unreadable) {
   /// No HMAC: anyone who knows a public key could use it as the shared secret.
   private static final Pattern ALGORITHM = Pattern.compile("(RS|PS|ES)(256|384|512)");
 
+  private static final List<String> PUBLIC_KEY_TYPES = List.of("RSA", "EC", "OKP");
+
   /// RFC 7518, section 3.3.
   private static final int RSA_BITS_MIN = 2048;
 
@@ -87,7 +89,8 @@ record SigningKeys(JWKSet set, Map<String, String> unreadable) {
     return set.getKeys().stream().map(JWK::getKeyID).toList().toString().replaceAll("[^ -~]", "?");
   }
 
-  /// Key by key: the library would refuse all for one that it can't read (RFC 7517, section 5).
+  /// Key by key: the library's set would drop a key that it can't read, without the reason. Keys of
+  /// unknown types are ignored (RFC 7517, section 5), and so are secret keys.
   private static SigningKeys parse(String text) throws ParseException {
     Map<String, Object>[] members =
         JSONObjectUtils.getJSONObjectArray(JSONObjectUtils.parse(text), "keys");
@@ -98,10 +101,11 @@ record SigningKeys(JWKSet set, Map<String, String> unreadable) {
     var unreadable = new TreeMap<String, String>();
     for (Map<String, Object> member : members) {
       try {
-        keys.addAll(JWKSet.parse(Map.of("keys", List.of(member))).toPublicJWKSet().getKeys());
+        if (!(member.get("kty") instanceof String type) || PUBLIC_KEY_TYPES.contains(type)) {
+          keys.add(JWK.parse(member).toPublicJWK());
+        }
       } catch (ParseException | RuntimeException e) {
-        String why = String.valueOf(e.getMessage()).replace("Invalid JWK at position 0: ", "");
-        unreadable.put(Objects.toString(member.get("kid"), ""), why);
+        unreadable.put(Objects.toString(member.get("kid"), ""), String.valueOf(e.getMessage()));
       }
     }
     if (keys.isEmpty() && !unreadable.isEmpty()) {

@@ -182,8 +182,15 @@ class OAuthServerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"P-256, BP-256", "'\"x\"', '\"z\"'", "'{', '{\"x5c\":[\"AAAA\"],'"})
-  void aKeyThatCannotBeReadTakesNoOtherWithIt(String part, String replacement) {
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          P-256 | BP-256           | has no ES256 key 'odd'
+          "x"   | "z"              | key 'odd' can't be read
+          {     | {"x5c":["AAAA"], | key 'odd' can't be read
+          """)
+  void aKeyThatCannotBeReadTakesNoOtherWithIt(String part, String replacement, String reason) {
     server = server("jwks.endpoint.refresh.ms", "0");
     show(signed(FIRST, claims()));
     ECKey odd = Issuer.key("odd");
@@ -194,8 +201,19 @@ class OAuthServerTest {
                 odd.toPublicJWK().toString().replace(part, replacement), SECOND.toPublicJWK());
 
     assertRefused(signed(FIRST, claims()), "has no ES256 key 'first'");
-    assertRefused(signed(odd, claims()), "key 'odd' can't be read");
+    assertRefused(signed(odd, claims()), reason);
     assertThat(show(signed(SECOND, claims()))).isInstanceOf(Accepted.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"unknown", "oct"})
+  void aKeyIsWithdrawnAlsoIfOnlyKeysOfOtherTypesRemain(String type) {
+    server = server("jwks.endpoint.refresh.ms", "0");
+    show(signed(FIRST, claims()));
+
+    issuer.keys = "{\"keys\":[{\"kty\":\"%s\",\"k\":\"AAAA\"}]}".formatted(type);
+
+    assertRefused(signed(FIRST, claims()), "has no ES256 key 'first'");
   }
 
   @Test

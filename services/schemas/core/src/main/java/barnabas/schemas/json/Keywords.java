@@ -68,7 +68,7 @@ final class Keywords {
   }
 
   static boolean isTighter(Bound first, Bound second, int sign) {
-    int order = sign * first.value.compareTo(second.value);
+    int order = sign * Integer.signum(first.value.compareTo(second.value));
     return order < 0 || (order == 0 && first.exclusive && !second.exclusive);
   }
 

@@ -49,8 +49,8 @@ public final class Registration {
   private final Optional<String> nameConflict;
   private final boolean normalize;
 
-  /// @param request the body, with `schema` and optionally `schemaType`, `references`, `metadata`,
-  ///   `ruleSet`, `id` and `version`
+  /// @param request the body, with "schema" and optionally "schemaType", "references", "metadata",
+  ///   "ruleSet", "id" and "version"
   public Registration(
       RegistryState state,
       ParsedSchemas schemas,

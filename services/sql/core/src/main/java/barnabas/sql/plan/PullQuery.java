@@ -319,7 +319,8 @@ public final class PullQuery {
       Object b = other[columns.size() + i];
       int result =
           a == null || b == null
-              ? Boolean.compare(a != null, b != null) * (order.nullsFirst() ? 1 : -1)
+              ? Boolean.compare(
+                  (a == null) != order.nullsFirst(), (b == null) != order.nullsFirst())
               : order.descending() ? Values.compare(b, a) : Values.compare(a, b);
       if (result != 0) {
         return result;

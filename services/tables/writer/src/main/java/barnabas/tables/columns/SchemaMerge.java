@@ -53,7 +53,7 @@ public final class SchemaMerge {
     this.lastId = lastId;
   }
 
-  /// A value without fields goes into the column `value`.
+  /// A value without fields goes into the column "value".
   ///
   /// @param lastId the highest that a column of the table has ever had
   public static Result of(org.apache.iceberg.Schema table, int lastId, Schema values) {
