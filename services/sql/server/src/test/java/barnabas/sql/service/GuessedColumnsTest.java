@@ -127,6 +127,23 @@ class GuessedColumnsTest {
     assertThat(String.join(" ", results.subList(1, results.size()))).isEqualTo(rows);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '¦',
+      textBlock =
+          """
+      ASC ¦ [9] [10] [null]
+      DESC ¦ [null] [10] [9]
+      NULLS FIRST ¦ [null] [9] [10]
+      DESC NULLS LAST ¦ [10] [9] [null]
+      """)
+  void aNullSortsAsTheGreatestNumberUnlessTheQuerySaysOtherwise(String order, String rows) {
+    writeAmounts("10", "null", "9");
+
+    assertThat(String.join(" ", sql.results("SELECT amount FROM t ORDER BY amount " + order)))
+        .isEqualTo(rows);
+  }
+
   @Test
   void codesThatAreMostlyNumbersStayWholeUnlessTheyAreUsedAsNumbers() {
     writeAmounts("12345", "54321", "\"01234\"");
