@@ -13,11 +13,5 @@
       <artifactId>kafka-tools</artifactId>
       <version>4.4.0</version>
     </dependency>
-    <!-- kafka-configs is still here. -->
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka_2.13</artifactId>
-      <version>4.4.0</version>
-    </dependency>
   </dependencies>
 </project>

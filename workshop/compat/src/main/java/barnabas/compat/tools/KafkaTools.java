@@ -28,6 +28,7 @@ public final class KafkaTools {
           Map.entry("kafka-broker-api-versions", "BrokerApiVersionsCommand"),
           Map.entry("kafka-client-metrics", "ClientMetricsCommand"),
           Map.entry("kafka-cluster", "ClusterTool"),
+          Map.entry("kafka-configs", "ConfigCommand"),
           Map.entry("kafka-console-consumer", "consumer.ConsoleConsumer"),
           Map.entry("kafka-console-producer", "ConsoleProducer"),
           Map.entry("kafka-console-share-consumer", "consumer.ConsoleShareConsumer"),
@@ -196,10 +197,7 @@ public final class KafkaTools {
   }
 
   private static String mainClass(String command) {
-    String tool = command.split(" ")[0];
-    return tool.equals("kafka-configs")
-        ? "kafka.admin.ConfigCommand"
-        : "org.apache.kafka.tools." + MAIN_CLASSES.get(tool);
+    return "org.apache.kafka.tools." + MAIN_CLASSES.get(command.split(" ")[0]);
   }
 
   /// The first code counts: a tool may catch the exception thrown here and report that it failed.
