@@ -16,8 +16,9 @@ class Dockerfile(EngineCase):
             run("podman", "import", "--change", path, HOME / "netcat-openbsd.tar", name)
 
         # Maven finds all that it needs in an overlay of this machine's repository.
+        # The trust store of a JDK from a Debian package is a link into /etc/ssl.
         run("podman", "build", "--format=docker", "--pull-never", "--network=none", "--layers=false", "-t", "built",
-            "-v", f"{JDK}:/opt/jdk:ro", "-v", f"{MAVEN}:/opt/maven:ro",
+            "-v", f"{JDK}:/opt/jdk:ro", "-v", f"{MAVEN}:/opt/maven:ro", "-v", "/etc/ssl/certs:/etc/ssl/certs:ro",
             "-v", f"{Path.home()}/.m2:/root/.m2:O", ROOT, timeout=1800)
 
         node = self.start("built")
