@@ -257,7 +257,9 @@ final class ObjectStoreTest {
       store.put("put/a", UTF_8.encode("new"));
 
       assertThat(store.get("put/a")).asString(UTF_8).isEqualTo("new");
-      assertThat(store.list("put/")).containsOnlyKeys("a");
+      // SeaweedFS sometimes still lists the folder of the deleted object that tested the condition.
+      assertThat(store.list("put/").keySet()).contains("a").isSubsetOf("a", "a.claims");
+      assertThat(store.list("put/a.claims/")).isEmpty();
     }
 
     @Test
