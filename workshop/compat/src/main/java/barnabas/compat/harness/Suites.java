@@ -303,7 +303,7 @@ public final class Suites {
         "kafka-streams-groups",
         "4.4.0",
         Pace.LONG,
-        "streams-tool",
+        "kafka-tools",
         "barnabas.compat.streams.StreamsToolScenarios");
   }
 
