@@ -9,6 +9,7 @@ import barnabas.client.CopyAdmin;
 import barnabas.client.GroupAdmin;
 import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.wire.AlterShareGroupOffsetsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListGroupsResponse;
@@ -38,6 +39,10 @@ public record GroupOffsets(
       Endpoint cluster, Collection<TopicPartition> partitions, Notes notes) {
     Set<TopicPartition> wanted = new HashSet<>(partitions);
     List<GroupOffsets> all = new ArrayList<>();
+    if (!cluster.denied(List.of(InternalTopic.CONSUMER_OFFSETS.topicName())).isEmpty()) {
+      notes.add(
+          "the source's user may not describe __consumer_offsets, so a group is left out if its coordinator is offline or changes");
+    }
     for (ListGroupsResponse.ListedGroup listed : groupsOf(cluster)) {
       GroupOffsets found = of(cluster, listed.groupId(), Lookups.isQueue(listed));
       found.offsets.keySet().retainAll(wanted);

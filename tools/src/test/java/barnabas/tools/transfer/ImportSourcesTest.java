@@ -49,6 +49,21 @@ class ImportSourcesTest extends TwoClusters {
   }
 
   @Test
+  void aListOfGroupsThatCanNotBeCheckedIsNoted() throws Exception {
+    try (Broker open = withHiddenTopic()) {
+      String before = notes(target, "--dry-run --exclude secret", open.address);
+
+      run(open, "acls add --user alice --role viewer --topic __consumer_offsets").done();
+
+      assertThat(before).doesNotContain("__consumer_offsets");
+      for (String step : new String[] {"--dry-run", "--once", "finish --quiet-time 0s"}) {
+        assertThat(notes(target, step + " --exclude secret", open.address))
+            .contains("may not describe __consumer_offsets");
+      }
+    }
+  }
+
+  @Test
   void aSourceThatDescribesNeitherConfigsNorDirectoriesIsCopiedWithoutRetention() throws Exception {
     try (var limited =
         new ProxiedBroker(folder.resolve("limited"), Set.of(DESCRIBE_CONFIGS, DESCRIBE_LOG_DIRS))) {
