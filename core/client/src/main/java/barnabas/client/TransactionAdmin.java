@@ -23,7 +23,8 @@ public final class TransactionAdmin {
     this.admin = admin;
   }
 
-  /// The transactional ids of all brokers.
+  /// The transactional ids of all brokers. It lacks those whose coordinator is offline, or is just
+  /// changing.
   ///
   /// @param states only those in these states, such as `Ongoing`; all if there are none
   /// @param producerIds only those of these producers; all if there are none
@@ -37,6 +38,15 @@ public final class TransactionAdmin {
         admin.call(request, ListTransactionsResponse.class),
         ListTransactionsResponse::transactionStates,
         outcome);
+  }
+
+  /// As [#list], but waits for such coordinators, and fails instead of lacking an id.
+  public void listComplete(
+      List<String> states,
+      List<Long> producerIds,
+      Reply<List<ListTransactionsResponse.TransactionState>> outcome) {
+    new CoordinatorListing(admin, "__transaction_state")
+        .complete(reply -> list(states, producerIds, reply), outcome);
   }
 
   /// State, producer and partitions of an id; TRANSACTIONAL_ID_NOT_FOUND if there is no such id.

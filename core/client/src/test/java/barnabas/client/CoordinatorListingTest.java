@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ListGroupsResponse.ListedGroup;
+import barnabas.wire.ListTransactionsResponse.TransactionState;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Lists the groups of three brokers, of which the leader has one group.
+/// Lists the groups and transactions of three brokers, of which the leader has one of each.
 class CoordinatorListingTest {
   private static final List<String> HOSTS = List.of("broker", "second", "third");
 
@@ -23,15 +24,19 @@ class CoordinatorListingTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void eachGroupIsListedOnceWhileBrokersLearnOfElectionsAtDifferentTimes(int seed) {
+  void eachEntryIsListedOnceWhileBrokersLearnOfElectionsAtDifferentTimes(int seed) {
     var world = new SimWorld(seed);
     var random = new Random(seed);
     List<FakeBroker> brokers = brokers(world);
     SimNode client = world.node("client");
     Admin admin = admin(client);
     var answer = new Answer<List<ListedGroup>>();
+    var transactions = new Answer<List<TransactionState>>();
 
     client.loop("l").post(() -> admin.groups().listComplete(answer));
+    client
+        .loop("l")
+        .post(() -> admin.transactions().listComplete(List.of(), List.of(), transactions));
     for (int epoch = 2; epoch < 8; epoch++) {
       int leader = 1 + random.nextInt(HOSTS.size());
       for (int i = 0, first = random.nextInt(3); i < 3; i++) {
@@ -41,8 +46,11 @@ class CoordinatorListingTest {
       }
     }
 
-    assertThat(world.runUntil(answer::settled, 60_000)).isTrue();
+    assertThat(world.runUntil(() -> answer.settled() && transactions.settled(), 60_000)).isTrue();
     assertThat(answer.requireValue()).extracting(ListedGroup::groupId).containsExactly("g");
+    assertThat(transactions.requireValue())
+        .extracting(TransactionState::transactionalId)
+        .containsExactly("t");
   }
 
   @Test

@@ -15,6 +15,8 @@ import barnabas.wire.ListGroupsRequest;
 import barnabas.wire.ListGroupsResponse;
 import barnabas.wire.ListOffsetsRequest;
 import barnabas.wire.ListOffsetsResponse;
+import barnabas.wire.ListTransactionsRequest;
+import barnabas.wire.ListTransactionsResponse;
 import barnabas.wire.MetadataRequest;
 import barnabas.wire.MetadataResponse;
 import barnabas.wire.Payload;
@@ -143,6 +145,7 @@ final class FakeBroker {
       case FetchRequest r -> fetch(r);
       case ListOffsetsRequest r -> listOffsets(r);
       case ListGroupsRequest r -> listGroups();
+      case ListTransactionsRequest r -> listTransactions();
       case barnabas.wire.InitProducerIdRequest r ->
           InitProducerIdResponse.DEFAULT.withProducerId(++lastProducerId);
       default -> throw new IllegalArgumentException("not served: " + request.apiKey());
@@ -151,9 +154,19 @@ final class FakeBroker {
 
   /// The leader coordinates the only group.
   private ListGroupsResponse listGroups() {
-    boolean leads = hosts.indexOf(host) + 1 == leader;
     return ListGroupsResponse.DEFAULT.withGroups(
-        leads ? List.of(ListGroupsResponse.ListedGroup.DEFAULT.withGroupId("g")) : List.of());
+        leads() ? List.of(ListGroupsResponse.ListedGroup.DEFAULT.withGroupId("g")) : List.of());
+  }
+
+  /// The leader coordinates the only transaction.
+  private ListTransactionsResponse listTransactions() {
+    var only = ListTransactionsResponse.TransactionState.DEFAULT.withTransactionalId("t");
+    return ListTransactionsResponse.DEFAULT.withTransactionStates(
+        leads() ? List.of(only) : List.of());
+  }
+
+  private boolean leads() {
+    return hosts.indexOf(host) + 1 == leader;
   }
 
   private ApiVersionsResponse versions() {

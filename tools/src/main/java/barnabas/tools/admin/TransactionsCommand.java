@@ -3,6 +3,7 @@ package barnabas.tools.admin;
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.connection.MissingTopics;
+import barnabas.admin.facts.HiddenTransactions;
 import barnabas.admin.offsets.OpenTransactions;
 import barnabas.admin.offsets.OpenTransactions.OpenTransaction;
 import barnabas.admin.offsets.TransactionStates;
@@ -74,7 +75,7 @@ public record TransactionsCommand(Terminal terminal) {
               "PARTITIONS",
               "RECORDS HELD",
               "GROUPS");
-      all.list(states, List.of()).stream()
+      all.list(states).stream()
           .sorted(Comparator.comparing(ListTransactionsResponse.TransactionState::transactionalId))
           .forEach(one -> addRow(table, all, one, json));
       table.print(terminal.out(), json);
@@ -150,8 +151,11 @@ public record TransactionsCommand(Terminal terminal) {
         return;
       }
       table(all, hanging, json).print(terminal.out(), json);
-      if (!json) {
-        terminal.out().flush();
+      terminal.out().flush();
+      if (!hanging.isEmpty() && HiddenTransactions.arePossible(admin)) {
+        terminal.message(
+            "transactions: these may still commit, since " + HiddenTransactions.MESSAGE);
+      } else if (!json) {
         terminal.message("'./barnabas transactions abort --topic TOPIC' aborts those of a topic");
       }
     }
@@ -201,6 +205,9 @@ public record TransactionsCommand(Terminal terminal) {
         return;
       }
       List<OpenTransaction> hanging = toAbort(all, chosen(all, topic, choice), start);
+      if (HiddenTransactions.arePossible(admin)) {
+        throw new ToolFailure("nothing was aborted, since " + HiddenTransactions.MESSAGE);
+      }
       if (!dry) {
         hanging.forEach(open -> writeMarker(admin, open));
       }

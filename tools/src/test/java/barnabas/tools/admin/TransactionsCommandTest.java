@@ -20,6 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// `transactions`, and the other commands where there are markers, aborted and open transactions.
 @Tag("slow")
@@ -102,7 +104,7 @@ public class TransactionsCommandTest {
   @Test
   void aHangingTransactionIsFoundAndAbortedBesideALiveOne() throws IOException, StartRefused {
     open(cluster, "orphan", "t", "x");
-    restartWithoutTheCoordinatorsLog();
+    restartWithoutTheCoordinatorsLog(Map.of());
     open(cluster, "done", "t", "a").commit().join();
     Producer live = open(cluster, "live", "t", "b");
 
@@ -117,6 +119,38 @@ public class TransactionsCommandTest {
 
     assertThat(run("transactions find-hanging --json").done()).containsExactly("[]");
     assertThat(run(COMMITTED).done()).containsExactly("a", "b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--transactional-id live",
+        "--transactional-id-prefix li",
+        "--transactional-id *",
+        "--topic __transaction_state"
+      })
+  void nothingIsAbortedAsHangingWhileAnAclMayHideItsCoordinator(String hidden)
+      throws IOException, StartRefused {
+    open(cluster, "orphan", "t", "x");
+    restartWithoutTheCoordinatorsLog(
+        Map.of(
+            "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "allow.everyone.if.no.acl.found", "true"));
+    Producer live = open(cluster, "live", "t", "a");
+    String denial = " --user ANONYMOUS --deny --operation Describe " + hidden;
+    run("acls add --user ANONYMOUS --operation Describe --transactional-id other").done();
+
+    run("acls add" + denial).done();
+    String refusal = run("transactions abort --topic t").refused();
+    CommandResult found = run("transactions find-hanging");
+    run("acls remove" + denial).done();
+    run("transactions abort --topic t").done();
+    live.commit().join();
+
+    assertThat(refusal).contains("ACLs may hide");
+    assertThat(found.code()).isZero();
+    assertThat(found.err()).contains("ACLs may hide");
+    assertThat(run(COMMITTED).done()).containsExactly("a");
   }
 
   @Test
@@ -154,7 +188,8 @@ public class TransactionsCommandTest {
     return producer;
   }
 
-  private void restartWithoutTheCoordinatorsLog() throws IOException, StartRefused {
+  private void restartWithoutTheCoordinatorsLog(Map<String, String> settings)
+      throws IOException, StartRefused {
     stop();
     String listed = CommandResult.of("", "log", "list", folder.toString(), "--json").out();
     for (Object log : (List<?>) JsonText.read(listed)) {
@@ -166,7 +201,7 @@ public class TransactionsCommandTest {
         }
       }
     }
-    broker = new Broker(folder);
+    broker = new Broker(folder, settings);
     cluster = Cluster.at(broker.address);
   }
 

@@ -2,15 +2,10 @@ package barnabas.admin.facts;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.AclAdmin;
 import barnabas.client.Topology;
-import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
-import barnabas.wire.CreateAclsRequest.AclCreation;
 import barnabas.wire.ErrorCode;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 
 /// Detects whether ACLs may hide topics from this user. Brokers silently omit such topics, so a
 /// command that drains or stops a node would overlook their replicas.
@@ -26,28 +21,14 @@ public final class HiddenTopics {
     }
   }
 
-  /// Describes each topic name that occurs in an ACL, and `*`, which stands for all others.
   public static boolean arePossible(BlockingAdmin admin) {
-    SortedSet<String> names =
-        admin.<SortedSet<String>>askUnless(
-            List.of(ErrorCode.SECURITY_DISABLED, ErrorCode.UNSUPPORTED_VERSION),
-            new TreeSet<>(),
-            (one, reply) ->
-                new AclAdmin(one).list(reply.after(acls -> reply.answered(names(acls)))));
+    List<String> names = AclNames.of(admin, ResourceType.TOPIC);
     if (names.isEmpty()) {
       return false;
     }
-    Topology reported = admin.ask((one, reply) -> one.describe(List.copyOf(names), reply));
+    Topology reported = admin.ask((one, reply) -> one.describe(names, reply));
     return reported.topics().values().stream()
         .anyMatch(topic -> topic.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-  }
-
-  private static SortedSet<String> names(List<AclCreation> acls) {
-    var names = new TreeSet<>(List.of(ResourcePattern.WILDCARD));
-    acls.stream()
-        .filter(acl -> acl.resourceType() == ResourceType.TOPIC.code())
-        .forEach(acl -> names.add(acl.resourceName()));
-    return names;
   }
 
   private HiddenTopics() {}

@@ -61,7 +61,7 @@ public final class OpenTransactions {
   /// The coordinator's description of a transactional id; null if there is no such id.
   public @Nullable TransactionState describe(String id) {
     // Asking for a coordinator would create the topic.
-    if (topology.topic(STATE_TOPIC) == null && list(List.of(), List.of()).isEmpty()) {
+    if (topology.topic(STATE_TOPIC) == null && list(List.of()).isEmpty()) {
       return null;
     }
     TransactionState found =
@@ -72,9 +72,8 @@ public final class OpenTransactions {
     return found.transactionalId().isEmpty() ? null : found;
   }
 
-  public List<ListTransactionsResponse.TransactionState> list(
-      List<String> states, List<Long> producers) {
-    return admin.ask((one, reply) -> one.transactions().list(states, producers, reply));
+  public List<ListTransactionsResponse.TransactionState> list(List<String> states) {
+    return admin.ask((one, reply) -> one.transactions().list(states, List.of(), reply));
   }
 
   /// The partitions that the coordinator has in a transaction.
@@ -116,7 +115,8 @@ public final class OpenTransactions {
   }
 
   /// The transactions that no coordinator will end. The partitions are queried again after the
-  /// coordinators, so that a transaction that ended in between is not reported as hanging.
+  /// coordinators, so that a transaction that ended in between is not reported as hanging. The
+  /// result is certain only if ACLs hide nothing: see `HiddenTransactions`.
   public List<OpenTransaction> hanging(List<OpenTransaction> candidates) {
     List<OpenTransaction> orphans =
         candidates.stream().filter(open -> owner(open) == null).toList();
@@ -151,7 +151,12 @@ public final class OpenTransactions {
               + STATE_TOPIC
               + " has no leader, so it is unknown which transactions hang");
     }
-    for (var listed : list(TransactionStates.OPEN, List.of(open.producer().producerId()))) {
+    List<Long> producer = List.of(open.producer().producerId());
+    List<ListTransactionsResponse.TransactionState> ofProducer =
+        admin.ask(
+            (one, reply) ->
+                one.transactions().listComplete(TransactionStates.OPEN, producer, reply));
+    for (var listed : ofProducer) {
       TransactionState known = describe(listed.transactionalId());
       if (known != null && partitionsOf(known).contains(open.partition())) {
         return known.transactionalId();
