@@ -3,6 +3,7 @@ package barnabas.tables.writer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import barnabas.tables.catalog.Inspection.Inference;
 import barnabas.tables.catalog.WriterOptions;
 import barnabas.tables.columns.KafkaColumns;
 import barnabas.tables.files.PinnedTable;
@@ -82,7 +83,7 @@ class ChangeKeysTest {
   }
 
   @Test
-  void aTableWithRowsUnderRoundedKeysStillRoundsKeysAfterFinalize() {
+  void aTableWithRowsUnderRoundedKeysRoundsKeysUntilItIsRewritten() {
     var topic = rig.topic(WriterOptions.FINALIZED + "=false", "iceberg.inexact.records=keep");
     change(topic, "users", "at", TIME, EXACT_TIME, "exact");
     change(topic, "users", "at", TIME, FINER_TIME, "old");
@@ -92,6 +93,12 @@ class ChangeKeysTest {
     change(topic, "users", "at", TIME, FINER_TIME, "new");
 
     assertThat(topic.write().rows()).containsExactly("new");
+    assertThat(topic.verify().differences()).isZero();
+
+    topic.change(null, Inference.NEVER, true);
+
+    assertThat(topic.run(topic.writer).rewrite()).isNull();
+    assertThat(topic.rows()).containsExactly("exact", "new");
     assertThat(topic.verify().differences()).isZero();
   }
 
