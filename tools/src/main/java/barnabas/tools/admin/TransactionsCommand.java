@@ -204,10 +204,11 @@ public record TransactionsCommand(Terminal terminal) {
         printOutcome(held, dry, "fenced " + id + "; what it had not committed is aborted", json);
         return;
       }
-      List<OpenTransaction> hanging = toAbort(all, chosen(all, topic, choice), start);
+      List<TopicPartition> partitions = chosen(all, topic, choice);
       if (HiddenTransactions.arePossible(admin)) {
         throw new ToolFailure("nothing was aborted, since " + HiddenTransactions.MESSAGE);
       }
+      List<OpenTransaction> hanging = toAbort(all, partitions, start);
       if (!dry) {
         hanging.forEach(open -> writeMarker(admin, open));
       }

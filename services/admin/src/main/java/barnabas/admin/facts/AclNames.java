@@ -2,10 +2,12 @@ package barnabas.admin.facts;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.client.AclAdmin;
+import barnabas.metadata.acl.PatternType;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
 import barnabas.wire.CreateAclsRequest.AclCreation;
 import barnabas.wire.ErrorCode;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -13,22 +15,37 @@ import java.util.stream.Stream;
 /// names may describe every resource of the type.
 final class AclNames {
 
-  /// Each name or prefix that occurs in an ACL, and `*`, which stands for all other names. Empty if
-  /// the cluster has no authorizer.
+  /// Empty if the cluster has no authorizer.
   static List<String> of(BlockingAdmin admin, ResourceType type) {
     return admin.<List<String>>askUnless(
         List.of(ErrorCode.SECURITY_DISABLED, ErrorCode.UNSUPPORTED_VERSION),
         List.of(),
         (one, reply) ->
-            new AclAdmin(one).list(reply.after(acls -> reply.answered(names(acls, type)))));
+            new AclAdmin(one)
+                .list(reply.after(acls -> reply.answered(sample(patterns(acls, type))))));
   }
 
-  private static List<String> names(List<AclCreation> acls, ResourceType type) {
+  /// Each literal name, a name under each prefix, and a name under none. The last two kinds end in
+  /// a character that no ACL has, so that neither a literal ACL nor a longer prefix applies to
+  /// them.
+  static List<String> sample(List<ResourcePattern> patterns) {
+    var used = new BitSet();
+    patterns.forEach(each -> each.name().codePoints().forEach(used::set));
+    String unused = Character.toString(used.nextClearBit('~'));
     Stream<String> named =
-        acls.stream()
-            .filter(acl -> acl.resourceType() == type.code())
-            .map(AclCreation::resourceName);
-    return Stream.concat(Stream.of(ResourcePattern.WILDCARD), named).distinct().toList();
+        patterns.stream()
+            .map(each -> each.name() + (each.patternType() == PatternType.PREFIXED ? unused : ""));
+    return Stream.concat(Stream.of(unused), named).distinct().toList();
+  }
+
+  private static List<ResourcePattern> patterns(List<AclCreation> acls, ResourceType type) {
+    return acls.stream()
+        .filter(acl -> acl.resourceType() == type.code())
+        .map(
+            acl ->
+                new ResourcePattern(
+                    type, acl.resourceName(), PatternType.of(acl.resourcePatternType())))
+        .toList();
   }
 
   private AclNames() {}
