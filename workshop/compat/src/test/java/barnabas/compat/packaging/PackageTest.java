@@ -27,7 +27,7 @@ class PackageTest {
       root=$1 address=127.0.0.1:$2
       BARNABAS_PACKAGE_QUICK=tar "$root"/barnabas package archive >packaging.log 2>&1
       mkdir 'Größe 1'
-      tar -xf "$root"/target/package/barnabas-*.tar -C 'Größe 1' --strip-components 1
+      tar -xf "$root"/target/package/barnabas-*-linux-*.tar -C 'Größe 1' --strip-components 1
       barnabas() { env -i "$PWD/Größe 1/bin/barnabas" "$@"; }
       test -s 'Größe 1/share/doc/docs/README.md'
 
