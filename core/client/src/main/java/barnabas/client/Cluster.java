@@ -113,6 +113,12 @@ public final class Cluster {
     return null;
   }
 
+  /// A message about missing metadata, followed by the reason if the last Metadata request failed.
+  /// Without that reason, a broker that refuses connections would look like a missing leader.
+  String withMetadataFailure(String message) {
+    return trouble == null ? message : message + ": " + trouble;
+  }
+
   /// Whether a broker responded at a bootstrap address, but none was ever reached at its advertised
   /// address. Waiting rarely helps then.
   public boolean misled() {
@@ -247,7 +253,9 @@ public final class Cluster {
     BrokerLink link = links.get(brokerId);
     if (link == null) {
       refresh();
-      reply.failed(ErrorCode.BROKER_NOT_AVAILABLE, "broker " + brokerId + " is not known");
+      reply.failed(
+          ErrorCode.BROKER_NOT_AVAILABLE,
+          withMetadataFailure("broker " + brokerId + " is not known"));
     } else {
       send.accept(link);
     }

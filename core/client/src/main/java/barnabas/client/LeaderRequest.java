@@ -111,7 +111,9 @@ record LeaderRequest<R extends ResponseMessage, A>(
       } else if (topic != null && hopeless) {
         fail(topic.error(), "topic " + partition.topic() + " is not available");
       } else {
-        fail(ErrorCode.LEADER_NOT_AVAILABLE, "no leader is known for " + partition);
+        fail(
+            ErrorCode.LEADER_NOT_AVAILABLE,
+            cluster.withMetadataFailure("no leader is known for " + partition));
       }
     }
 

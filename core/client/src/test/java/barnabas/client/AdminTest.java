@@ -231,6 +231,18 @@ class AdminTest {
   }
 
   @Test
+  void aRequestForALeaderNamesTheReasonWhyThereIsNoMetadata() {
+    var times = Map.of(new TopicPartition("t", 0), Admin.LATEST);
+
+    assertThat(
+            Clients.call(
+                    node, admin("nowhere:9092"), (a, reply) -> a.listOffsets(times, wide(reply)))
+                .failure)
+        .startsWith(
+            "LEADER_NOT_AVAILABLE: no leader is known for t-0: nowhere:9092: connection refused");
+  }
+
+  @Test
   void aBrokerThatNeverAnswersEndsInTime() {
     meddler.always(ApiKey.METADATA, new Action.Silence());
     long before = world.nanos();
