@@ -243,7 +243,7 @@ public record TransactionsCommand(Terminal terminal) {
     if (!hanging.isEmpty()) {
       return hanging;
     }
-    String owner = meant.isEmpty() ? null : all.owner(meant.getFirst());
+    String owner = meant.isEmpty() ? null : all.owners(meant).get(meant.getFirst());
     if (owner == null) {
       throw new ToolFailure(
           "no such transaction is open; './barnabas transactions find-hanging' shows the hanging ones");

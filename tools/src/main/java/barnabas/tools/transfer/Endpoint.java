@@ -1,6 +1,7 @@
 package barnabas.tools.transfer;
 
 import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Lookups;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.offsets.Eviction;
 import barnabas.admin.records.PartitionCursor;
@@ -246,13 +247,7 @@ public final class Endpoint implements AutoCloseable {
     if (topics.isEmpty()) {
       return topics;
     }
-    return this.<Topology>ask((one, reply) -> one.describe(topics, reply))
-        .topics()
-        .values()
-        .stream()
-        .filter(topic -> topic.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-        .map(Topology.Topic::name)
-        .toList();
+    return Lookups.denied(ask((one, reply) -> one.describe(topics, reply)));
   }
 
   public SortedMap<TopicPartition, Long> startOffsets(Collection<TopicPartition> partitions) {

@@ -4,6 +4,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
+import barnabas.wire.DescribeTransactionsResponse.TransactionState;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListGroupsResponse;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Topic and offset lookups that several commands share.
+/// Lookups of topics, offsets, groups and transactions that several commands share.
 public final class Lookups {
   /// The topic, or null if there is none.
   public static Topology.@Nullable Topic topic(BlockingAdmin admin, String name) {
@@ -38,6 +39,24 @@ public final class Lookups {
           BlockingAdmin.errorMessage(topic.error(), topic.name() + ": " + topic.error()));
     }
     return topic;
+  }
+
+  /// The topics that the user has asked for, but may not describe.
+  public static List<String> denied(Topology answer) {
+    return answer.topics().values().stream()
+        .filter(topic -> topic.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+        .map(Topology.Topic::name)
+        .toList();
+  }
+
+  /// The coordinator's description of a transactional id, or null if there is no such id.
+  public static @Nullable TransactionState transaction(BlockingAdmin admin, String id) {
+    TransactionState found =
+        admin.askUnless(
+            List.of(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND),
+            TransactionState.DEFAULT,
+            (one, reply) -> one.transactions().describe(id, reply));
+    return found.transactionalId().isEmpty() ? null : found;
   }
 
   /// Warns that a list is incomplete if its internal topic has offline partitions, which no broker

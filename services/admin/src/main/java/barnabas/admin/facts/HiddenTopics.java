@@ -1,10 +1,9 @@
 package barnabas.admin.facts;
 
 import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Lookups;
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.Topology;
 import barnabas.metadata.acl.ResourceType;
-import barnabas.wire.ErrorCode;
 import java.util.List;
 
 /// Detects whether ACLs may hide topics from this user. Brokers silently omit such topics, so a
@@ -26,9 +25,7 @@ public final class HiddenTopics {
     if (names.isEmpty()) {
       return false;
     }
-    Topology reported = admin.ask((one, reply) -> one.describe(names, reply));
-    return reported.topics().values().stream()
-        .anyMatch(topic -> topic.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    return !Lookups.denied(admin.ask((one, reply) -> one.describe(names, reply))).isEmpty();
   }
 
   private HiddenTopics() {}

@@ -6,9 +6,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.Topology;
 import barnabas.metadata.acl.ResourceType;
 import barnabas.metadata.config.InternalTopic;
-import barnabas.wire.DescribeTransactionsResponse.TransactionState;
 import barnabas.wire.ErrorCode;
-import java.util.List;
 
 /// Detects whether ACLs may hide transactions from this user. Brokers silently omit such
 /// transactions from their lists, so a transaction that can still commit would seem to hang.
@@ -26,7 +24,8 @@ public final class HiddenTransactions {
       return true;
     }
     try {
-      AclNames.of(admin, ResourceType.TRANSACTIONAL_ID).forEach(id -> describe(admin, id));
+      AclNames.of(admin, ResourceType.TRANSACTIONAL_ID)
+          .forEach(id -> Lookups.transaction(admin, id));
       return false;
     } catch (ToolFailure failure) {
       if (failure.code() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED
@@ -35,13 +34,6 @@ public final class HiddenTransactions {
       }
       throw failure;
     }
-  }
-
-  private static void describe(BlockingAdmin admin, String id) {
-    admin.askUnless(
-        List.of(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND),
-        TransactionState.DEFAULT,
-        (one, reply) -> one.transactions().describe(id, reply));
   }
 
   private HiddenTransactions() {}

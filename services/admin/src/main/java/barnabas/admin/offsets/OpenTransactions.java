@@ -15,12 +15,14 @@ import barnabas.wire.ListGroupsResponse;
 import barnabas.wire.ListTransactionsResponse;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Finds open transactions, the records and groups that they block, and whether a coordinator will
@@ -64,12 +66,7 @@ public final class OpenTransactions {
     if (topology.topic(STATE_TOPIC) == null && list(List.of()).isEmpty()) {
       return null;
     }
-    TransactionState found =
-        admin.askUnless(
-            List.of(ErrorCode.TRANSACTIONAL_ID_NOT_FOUND),
-            TransactionState.DEFAULT,
-            (one, reply) -> one.transactions().describe(id, reply));
-    return found.transactionalId().isEmpty() ? null : found;
+    return Lookups.transaction(admin, id);
   }
 
   public List<ListTransactionsResponse.TransactionState> list(List<String> states) {
@@ -118,8 +115,9 @@ public final class OpenTransactions {
   /// coordinators, so that a transaction that ended in between is not reported as hanging. The
   /// result is certain only if ACLs hide nothing: see `HiddenTransactions`.
   public List<OpenTransaction> hanging(List<OpenTransaction> candidates) {
+    Map<OpenTransaction, String> owners = owners(candidates);
     List<OpenTransaction> orphans =
-        candidates.stream().filter(open -> owner(open) == null).toList();
+        candidates.stream().filter(open -> !owners.containsKey(open)).toList();
     if (!orphans.isEmpty() && isCopy()) {
       throw new ToolFailure(
           "this cluster is a standby, whose open transactions the primary ends; look for hanging ones there");
@@ -138,10 +136,13 @@ public final class OpenTransactions {
     return StandbyState.parse(state).role().isCopy();
   }
 
-  /// The transactional id whose coordinator is going to end it, or null.
+  /// The transactional id of each transaction that a coordinator is going to end.
   ///
   /// @throws ToolFailure if not all coordinators can be asked
-  public @Nullable String owner(OpenTransaction open) {
+  public Map<OpenTransaction, String> owners(List<OpenTransaction> candidates) {
+    if (candidates.isEmpty()) {
+      return Map.of();
+    }
     Topology.Topic states = topology.topic(STATE_TOPIC);
     if (states != null
         && states.partitions().stream()
@@ -151,18 +152,23 @@ public final class OpenTransactions {
               + STATE_TOPIC
               + " has no leader, so it is unknown which transactions hang");
     }
-    List<Long> producer = List.of(open.producer().producerId());
-    List<ListTransactionsResponse.TransactionState> ofProducer =
+    Map<Long, List<OpenTransaction>> byProducer =
+        candidates.stream().collect(Collectors.groupingBy(open -> open.producer().producerId()));
+    List<Long> producers = List.copyOf(byProducer.keySet());
+    List<ListTransactionsResponse.TransactionState> ofProducers =
         admin.ask(
             (one, reply) ->
-                one.transactions().listComplete(TransactionStates.OPEN, producer, reply));
-    for (var listed : ofProducer) {
-      TransactionState known = describe(listed.transactionalId());
-      if (known != null && partitionsOf(known).contains(open.partition())) {
-        return known.transactionalId();
+                one.transactions().listComplete(TransactionStates.OPEN, producers, reply));
+    var owners = new HashMap<OpenTransaction, String>();
+    for (var listed : ofProducers) {
+      if (describe(listed.transactionalId()) instanceof TransactionState known) {
+        SortedSet<TopicPartition> partitions = partitionsOf(known);
+        byProducer.getOrDefault(listed.producerId(), List.of()).stream()
+            .filter(open -> partitions.contains(open.partition()))
+            .forEach(open -> owners.put(open, known.transactionalId()));
       }
     }
-    return null;
+    return owners;
   }
 
   /// The groups that read a partition, or whose offsets it stores.
