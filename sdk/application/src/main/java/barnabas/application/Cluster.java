@@ -88,6 +88,8 @@ public final class Cluster implements AutoCloseable {
         settings(settings, ShareConsumerSettings::of, ShareConsumerSettings::unknownKeys));
   }
 
+  /// Creates an admin client. Each one keeps its own connections until it or the cluster is closed,
+  /// so reuse it: a new one for each request would reach the brokers' `max.connections`.
   public Admin admin() {
     return new Admin(thread, connector, settings(Map.of(), ClientSettings::of, _ -> List.of()));
   }

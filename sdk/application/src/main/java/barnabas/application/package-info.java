@@ -4,7 +4,9 @@
 ///
 /// ```java
 /// try (var cluster = Cluster.at("127.0.0.1:9092")) {
-///   cluster.admin().createTopic("greetings", 4).join();
+///   try (Admin admin = cluster.admin()) {
+///     admin.createTopic("greetings", 4).join();
+///   }
 ///
 ///   try (Producer producer = cluster.producer()) {
 ///     Sent sent = producer.send("greetings", "key", "hello").join();

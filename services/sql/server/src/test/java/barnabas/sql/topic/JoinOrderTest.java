@@ -351,9 +351,11 @@ class JoinOrderTest extends BrokerFixture {
   }
 
   private static List<Integer> replicas(Cluster cluster, String topic) {
-    Topology topology =
-        cluster.admin().<Topology>ask((one, reply) -> one.describe(List.of(topic), reply)).join();
-    return requireNonNull(topology.topics().get(topic)).partitions().getFirst().replicas();
+    try (var admin = cluster.admin()) {
+      Topology topology =
+          admin.<Topology>ask((one, reply) -> one.describe(List.of(topic), reply)).join();
+      return requireNonNull(topology.topics().get(topic)).partitions().getFirst().replicas();
+    }
   }
 
   private List<String> readUpTo(int id, List<String> positions) {

@@ -2,6 +2,7 @@ package barnabas.sql.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.application.Admin;
 import barnabas.application.Cluster;
 import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
@@ -28,6 +29,7 @@ class TieredScanTest {
   void localRecordsDoNotOvertakeThoseOfASlowStore(@TempDir Path store) {
     try (var broker = start(store);
         Cluster cluster = Cluster.at(broker.bootstrapServers());
+        Admin admin = cluster.admin();
         Producer producer = cluster.producer(Map.of())) {
       var topics = new Topics(cluster);
       for (long timeMs = 0; timeMs < 8; timeMs++) {
@@ -42,8 +44,7 @@ class TieredScanTest {
                     List.of()))
             .join();
       }
-      while (cluster
-              .admin()
+      while (admin
               .<SortedMap<TopicPartition, Long>>ask(
                   (one, reply) -> one.listOffsets(Map.of(REMOTE, EARLIEST_LOCAL), reply))
               .join()

@@ -408,7 +408,7 @@ class ColumnsTest {
     change(truncated, "int32", 1, "c", "a");
     change(truncated, "int32", 0, "t", null);
     change(grown, "int32", 1, "c", "a");
-    rig.cluster.admin().growTopic(grown.write().name, 3).join();
+    rig.admin.growTopic(grown.write().name, 3).join();
 
     assertThat(truncated.run(truncated.writer).reason()).contains("truncated");
     assertThat(grown.run(grown.writer).reason()).contains("new partitions");

@@ -125,7 +125,7 @@ class ExactlyOnceTest {
     for (long start : new long[] {2, 4}) {
       topic.send(null, "lost");
       topic.send(null, "b");
-      rig.cluster.admin().deleteRecords(Map.of(new TopicPartition(topic.name, 0), start)).join();
+      rig.admin.deleteRecords(Map.of(new TopicPartition(topic.name, 0), start)).join();
 
       topic.resume("were deleted before");
     }
@@ -138,7 +138,7 @@ class ExactlyOnceTest {
     var topic = rig.topic();
     topic.send(null, "old");
     topic.write();
-    rig.cluster.admin().deleteTopic(topic.name).join();
+    rig.admin.deleteTopic(topic.name).join();
     rig.broker.createTopic(topic.name, 1);
     rig.cluster.producer().send(topic.name, "new").join();
 
@@ -336,7 +336,7 @@ class ExactlyOnceTest {
     var topic = rig.topic().write();
     topic.send(null, "lost");
 
-    rig.cluster.admin().deleteRecords(Map.of(new TopicPartition(topic.name, 0), 1L)).join();
+    rig.admin.deleteRecords(Map.of(new TopicPartition(topic.name, 0), 1L)).join();
 
     topic.resume("were deleted before");
   }
@@ -422,7 +422,7 @@ class ExactlyOnceTest {
     var topic = rig.topic(configs);
     topic.send("k", "a");
     Position position = Position.parse(topic.write().table().position());
-    rig.cluster.admin().deleteTopic(topic.name).join();
+    rig.admin.deleteTopic(topic.name).join();
     rig.broker.createTopic(topic.name, 1);
     List.of("a", "b").forEach(value -> rig.cluster.producer().send(topic.name, value).join());
     topic.configs.put(

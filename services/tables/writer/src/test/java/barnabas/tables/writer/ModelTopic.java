@@ -95,11 +95,11 @@ final class ModelTopic {
   }
 
   void deleteBefore(int partition, long offset) {
-    rig.cluster.admin().deleteRecords(Map.of(partition(partition), offset)).join();
+    rig.admin.deleteRecords(Map.of(partition(partition), offset)).join();
   }
 
   void grow() {
-    rig.cluster.admin().growTopic(topic.name, ++partitionCount).join();
+    rig.admin.growTopic(topic.name, ++partitionCount).join();
   }
 
   long start(int partition) {
@@ -133,7 +133,7 @@ final class ModelTopic {
 
   /// Deletes the topic, and imports the backup as the command `restore` does.
   void restore(Backup backup) {
-    rig.cluster.admin().deleteTopic(topic.name).join();
+    rig.admin.deleteTopic(topic.name).join();
     Map<String, String> configs = new HashMap<>(KEEPING);
     configs.put("import.source", "backup");
     rig.broker.createTopic(topic.name, partitionCount, configs);
@@ -182,7 +182,7 @@ final class ModelTopic {
   }
 
   private void alter(Map<String, String> configs) {
-    rig.cluster.admin().alterTopic(topic.name, configs).join();
+    rig.admin.alterTopic(topic.name, configs).join();
   }
 
   private TopicPartition partition(int index) {

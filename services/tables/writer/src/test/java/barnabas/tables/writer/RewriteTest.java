@@ -344,8 +344,7 @@ class RewriteTest {
   }
 
   private static long groupOffset(TableRig.Topic topic) {
-    return rig.cluster
-        .admin()
+    return rig.admin
         .committed(TableNames.group(topic.name))
         .join()
         .get(new TopicPartition(topic.name, 0));
@@ -365,6 +364,6 @@ class RewriteTest {
   }
 
   private static void deleteBefore(TableRig.Topic topic, long offset) {
-    rig.cluster.admin().deleteRecords(Map.of(new TopicPartition(topic.name, 0), offset)).join();
+    rig.admin.deleteRecords(Map.of(new TopicPartition(topic.name, 0), offset)).join();
   }
 }

@@ -3,6 +3,7 @@ package barnabas.tables.writer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.application.Admin;
 import barnabas.application.Cluster;
 import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
@@ -53,6 +54,7 @@ import org.apache.iceberg.data.Record;
 final class TableRig implements AutoCloseable {
   final Barnabas broker;
   final Cluster cluster;
+  final Admin admin;
   final Producer producer;
   final Path folder;
   final WriterContext context;
@@ -66,6 +68,7 @@ final class TableRig implements AutoCloseable {
   TableRig(Path folder, Barnabas broker) throws IOException {
     this.broker = broker;
     cluster = Cluster.at(broker.bootstrapServers());
+    admin = cluster.admin();
     producer =
         cluster.producer(
             Map.of("max.request.size", "30000000", "compression.type", "zstd", "linger.ms", "0"));
