@@ -119,6 +119,11 @@ public final class Metadata {
     requests.submit(request, timeoutMs, answer);
   }
 
+  /// Whether a request of this node to the controller is still unanswered.
+  public boolean hasPendingRequests() {
+    return !requests.isEmpty();
+  }
+
   /// Whether the image has been [#upToDate] since the node started. Before that it may be of any
   /// age.
   public boolean hasCaughtUp() {

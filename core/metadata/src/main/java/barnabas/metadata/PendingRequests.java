@@ -74,6 +74,10 @@ final class PendingRequests {
     }
   }
 
+  boolean isEmpty() {
+    return errands.isEmpty();
+  }
+
   /// Sends the requests that have waited for a controller.
   void controllerChanged() {
     route();

@@ -84,6 +84,7 @@ final class EmbeddedNode {
   private final @Nullable HostDisk disk;
   private final Node node;
   private final @Nullable HostRemoteStorage remote;
+  private final CountedStorage storage;
   private final ServerSettings settings;
   private boolean ended;
 
@@ -113,6 +114,7 @@ final class EmbeddedNode {
     }
 
     this.remote = settings.store() == null ? null : new HostRemoteStorage(settings, quorumLoop);
+    this.storage = new CountedStorage(remote == null ? RemoteStorage.none() : remote);
     Ports world =
         new Ports(
             List.of(loop),
@@ -126,7 +128,7 @@ final class EmbeddedNode {
             meter,
             LogLevels.NONE,
             new NodeProcess.Embedded("", -1, registry),
-            remote == null ? RemoteStorage.none() : remote);
+            storage);
     this.node = new Node(world, wanted, interception, cause -> failed(cause.getMessage()));
     this.settings = settings;
     if (remote != null) {
@@ -232,7 +234,7 @@ final class EmbeddedNode {
       if (found.isPresent()) {
         return found.get();
       }
-      this.<Boolean>ask(later -> quorumLoop.after(POLL_MS, () -> later.complete(true)));
+      pause();
     }
     throw new IllegalStateException("timed out after " + WAIT_MS + " ms waiting for " + awaited);
   }
@@ -250,6 +252,23 @@ final class EmbeddedNode {
       CompletableFuture<Boolean> woken = new CompletableFuture<>();
       each.post(() -> woken.complete(true));
       await(woken);
+    }
+  }
+
+  /// Waits for the tasks in remote storage and for the metadata changes that record their results,
+  /// but not beyond a deadline by [System#nanoTime].
+  void awaitStore(long deadlineNanos) {
+    try {
+      while (remote != null && System.nanoTime() - deadlineNanos < 0) {
+        storage.awaitIdle(deadlineNanos);
+        turn();
+        if (!this.<Boolean>ask(answer -> answer.complete(node.metadata().hasPendingRequests()))) {
+          return;
+        }
+        pause();
+      }
+    } catch (InterruptedException e) {
+      throw interrupted(e);
     }
   }
 
@@ -305,8 +324,7 @@ final class EmbeddedNode {
     try {
       CompletableFuture.anyOf(future, over).get(WAIT_MS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while waiting for the broker", e);
+      throw interrupted(e);
     } catch (ExecutionException | TimeoutException e) {
       throw new IllegalStateException("no answer from the broker", e);
     }
@@ -314,6 +332,15 @@ final class EmbeddedNode {
       throw new IllegalStateException("the broker has stopped: " + over.join());
     }
     return future.join();
+  }
+
+  private void pause() {
+    this.<Boolean>ask(later -> quorumLoop.after(POLL_MS, () -> later.complete(true)));
+  }
+
+  private static IllegalStateException interrupted(InterruptedException cause) {
+    Thread.currentThread().interrupt();
+    return new IllegalStateException("interrupted while waiting for the broker", cause);
   }
 
   private HostLoop kept(HostLoop started) {
