@@ -45,7 +45,7 @@ public final class Barnabas implements AutoCloseable {
   /// At each long step, followers time out on their leaders and reconnect.
   private static final long CLUSTER_COARSE_STEPS = 10;
 
-  /// One [#advance] waits at most so long for remote storage, since a test may have stopped its
+  /// One [#advance] waits at most this long for remote storage, since a test may have stopped its
   /// store.
   private static final long STORE_WAIT_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -264,8 +264,8 @@ public final class Barnabas implements AutoCloseable {
 
   /// Advances the broker's clock, as if all clients were silent meanwhile: member sessions expire,
   /// transactions time out, records become due for retention, and delayed requests continue. When
-  /// it returns, all due work has started; with data in memory it has finished. During the first
-  /// five seconds of the call, the clock is not advanced while remote storage is at work.
+  /// it returns, all due work has started; with data in memory it has finished. The clock moves in
+  /// steps, between which the call waits for remote storage, for at most five seconds in total.
   ///
   /// The clients' clocks are not affected, so a record that a producer timestamps afterwards looks
   /// that much older to the broker.
@@ -280,7 +280,7 @@ public final class Barnabas implements AutoCloseable {
     long storeDeadlineNanos = System.nanoTime() + STORE_WAIT_NANOS;
     for (long passed = 0; passed < nanos; ) {
       long step = Math.min(passed < FINE_NANOS ? FINE_STEP_NANOS : coarseStep, nanos - passed);
-      machines.running().forEach(each -> each.awaitStore(storeDeadlineNanos));
+      machines.awaitStore(storeDeadlineNanos);
       clock.advance(step);
       machines.running().forEach(EmbeddedNode::turn);
       if (step > FINE_STEP_NANOS) {

@@ -3,6 +3,7 @@ package barnabas.testkit;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import barnabas.world.RemoteStorage;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /// Counts a node's unfinished tasks in remote storage, so that [Barnabas#advance] can wait for
@@ -31,8 +32,13 @@ final class CountedStorage implements RemoteStorage {
             cause -> finish(() -> outcome.failed(cause))));
   }
 
-  /// Waits until no task is unfinished, but not beyond a deadline by [System#nanoTime].
-  synchronized void awaitIdle(long deadlineNanos) throws InterruptedException {
+  synchronized boolean isIdle() {
+    return unfinished == 0;
+  }
+
+  /// Waits until no task is unfinished, but at most this long.
+  synchronized void awaitIdle(Duration limit) throws InterruptedException {
+    long deadlineNanos = System.nanoTime() + limit.toNanos();
     while (unfinished > 0 && deadlineNanos - System.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
     }

@@ -30,6 +30,7 @@ import barnabas.world.Outcome;
 import barnabas.world.RemoteStorage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,9 @@ final class EmbeddedNode {
   private static final long WAIT_MS = 30_000;
   private static final int SETTLING_ROUNDS = 4;
   private static final long POLL_MS = 2;
+
+  /// A stopped node never finishes its tasks, so a wait for them checks this often that it runs.
+  private static final Duration STOP_CHECK = Duration.ofMillis(100);
 
   /// All batches bypass a journal with these settings, whose ring would hold a second copy in the
   /// heap.
@@ -260,12 +264,13 @@ final class EmbeddedNode {
   void awaitStore(long deadlineNanos) {
     try {
       while (remote != null && System.nanoTime() - deadlineNanos < 0) {
-        storage.awaitIdle(deadlineNanos);
+        storage.awaitIdle(STOP_CHECK);
         turn();
-        if (!this.<Boolean>ask(answer -> answer.complete(node.metadata().hasPendingRequests()))) {
+        if (this.<Boolean>ask(answer -> answer.complete(node.metadata().hasPendingRequests()))) {
+          pause();
+        } else if (storage.isIdle()) {
           return;
         }
-        pause();
       }
     } catch (InterruptedException e) {
       throw interrupted(e);

@@ -95,6 +95,13 @@ final class Machines {
     }
   }
 
+  /// Waits for the work on remote storage, if the cluster has a quorum to record its results.
+  void awaitStore(long deadlineNanos) {
+    if (hasQuorum()) {
+      running().forEach(each -> each.awaitStore(deadlineNanos));
+    }
+  }
+
   private void start(List<Machine> machines) {
     if (closed) {
       throw new IllegalStateException("the broker has stopped: it was closed");

@@ -41,20 +41,19 @@ class CountedStorageTest {
               unanswered.remove().failed(new IOException("the store is down"));
             });
 
-    storage.awaitIdle(System.nanoTime() + Duration.ofHours(1).toNanos());
+    storage.awaitIdle(Duration.ofHours(1));
 
     assertThat(ended).containsExactly("second task");
+    assertThat(storage.isIdle()).isTrue();
   }
 
   @Test
-  void theWaitForAStoreThatNeverAnswersEndsAtTheDeadline() throws InterruptedException {
+  void theWaitForAStoreThatNeverAnswersEndsAtTheLimit() throws InterruptedException {
     start(() -> ended.add("task"));
-    long deadlineNanos = System.nanoTime() + Duration.ofMillis(10).toNanos();
 
-    storage.awaitIdle(deadlineNanos);
+    storage.awaitIdle(Duration.ofMillis(10));
 
-    assertThat(System.nanoTime() - deadlineNanos).isNotNegative();
-    assertThat(ended).isEmpty();
+    assertThat(storage.isIdle()).isFalse();
   }
 
   private void start(Runnable then) {
