@@ -204,11 +204,16 @@ public record TransactionsCommand(Terminal terminal) {
         printOutcome(held, dry, "fenced " + id + "; what it had not committed is aborted", json);
         return;
       }
-      List<TopicPartition> partitions = chosen(all, topic, choice);
+      List<OpenTransaction> meant =
+          all.in(chosen(all, topic, choice)).stream()
+              .filter(one -> start == null || one.firstOffset() == start)
+              .toList();
+      // This check comes second, since the cluster's first transaction creates the topic that it
+      // reads.
       if (HiddenTransactions.arePossible(admin)) {
         throw new ToolFailure("nothing was aborted, since " + HiddenTransactions.MESSAGE);
       }
-      List<OpenTransaction> hanging = toAbort(all, partitions, start);
+      List<OpenTransaction> hanging = toAbort(all, meant);
       if (!dry) {
         hanging.forEach(open -> writeMarker(admin, open));
       }
@@ -233,12 +238,7 @@ public record TransactionsCommand(Terminal terminal) {
     }
   }
 
-  private static List<OpenTransaction> toAbort(
-      OpenTransactions all, List<TopicPartition> partitions, @Nullable Long start) {
-    List<OpenTransaction> meant =
-        all.in(partitions).stream()
-            .filter(one -> start == null || one.firstOffset() == start)
-            .toList();
+  private static List<OpenTransaction> toAbort(OpenTransactions all, List<OpenTransaction> meant) {
     List<OpenTransaction> hanging = all.hanging(meant);
     if (!hanging.isEmpty()) {
       return hanging;
