@@ -308,10 +308,6 @@
                     <includes><include>pom.xml</include></includes>
                     <filtering>true</filtering>
                   </resource>
-                  <resource>
-                    <directory>${project.build.directory}/earlier-poms</directory>
-                    <filtering>true</filtering>
-                  </resource>
                 </resources>
               </configuration>
             </execution>
@@ -333,40 +329,6 @@
                 <sources>${artifact.folder}/sources.jar</sources>
                 <javadoc>${artifact.folder}/javadoc.jar</javadoc>
                 <pomFile>${artifact.folder}/pom.xml</pomFile>
-              </configuration>
-            </execution>
-            <execution>
-              <!-- Existing projects ask for 0.1.0-SNAPSHOT or a released version. Gradle would not follow a relocation. -->
-              <id>artifact-as-snapshot</id>
-              <phase>${artifact.install.phase}</phase>
-              <goals><goal>install-file</goal></goals>
-              <configuration>
-                <file>${artifact.jar}</file>
-                <sources>${artifact.folder}/sources.jar</sources>
-                <javadoc>${artifact.folder}/javadoc.jar</javadoc>
-                <pomFile>${artifact.folder}/0.1.0-SNAPSHOT.pom</pomFile>
-              </configuration>
-            </execution>
-            <execution>
-              <id>artifact-as-0.3.0</id>
-              <phase>${artifact.install.phase}</phase>
-              <goals><goal>install-file</goal></goals>
-              <configuration>
-                <file>${artifact.jar}</file>
-                <sources>${artifact.folder}/sources.jar</sources>
-                <javadoc>${artifact.folder}/javadoc.jar</javadoc>
-                <pomFile>${artifact.folder}/0.3.0.pom</pomFile>
-              </configuration>
-            </execution>
-            <execution>
-              <id>artifact-as-0.4.0</id>
-              <phase>${artifact.install.phase}</phase>
-              <goals><goal>install-file</goal></goals>
-              <configuration>
-                <file>${artifact.jar}</file>
-                <sources>${artifact.folder}/sources.jar</sources>
-                <javadoc>${artifact.folder}/javadoc.jar</javadoc>
-                <pomFile>${artifact.folder}/0.4.0.pom</pomFile>
               </configuration>
             </execution>
           </executions>
@@ -432,55 +394,6 @@
                   <argument>${artifact.release}</argument>
                   <argument>${prelink.lambdas}</argument>
                 </arguments>
-              </configuration>
-            </execution>
-            <execution>
-              <!-- The artifact's POM with another version, in a phase before artifact-pom fills it in. -->
-              <id>snapshot-pom</id>
-              <phase>${prelink.phase}</phase>
-              <goals><goal>exec</goal></goals>
-              <configuration>
-                <executable>${jdk.tools}java</executable>
-                <arguments>
-                  <argument>-cp</argument>
-                  <argument>${maven.multiModuleProjectDirectory}/workshop/prelink/target/classes</argument>
-                  <argument>barnabas.prelink.PomVersion</argument>
-                  <argument>0.1.0-SNAPSHOT</argument>
-                  <argument>${project.basedir}/src/main/artifact/pom.xml</argument>
-                </arguments>
-                <outputFile>${project.build.directory}/earlier-poms/0.1.0-SNAPSHOT.pom</outputFile>
-              </configuration>
-            </execution>
-            <execution>
-              <id>0.3.0-pom</id>
-              <phase>${prelink.phase}</phase>
-              <goals><goal>exec</goal></goals>
-              <configuration>
-                <executable>${jdk.tools}java</executable>
-                <arguments>
-                  <argument>-cp</argument>
-                  <argument>${maven.multiModuleProjectDirectory}/workshop/prelink/target/classes</argument>
-                  <argument>barnabas.prelink.PomVersion</argument>
-                  <argument>0.3.0</argument>
-                  <argument>${project.basedir}/src/main/artifact/pom.xml</argument>
-                </arguments>
-                <outputFile>${project.build.directory}/earlier-poms/0.3.0.pom</outputFile>
-              </configuration>
-            </execution>
-            <execution>
-              <id>0.4.0-pom</id>
-              <phase>${prelink.phase}</phase>
-              <goals><goal>exec</goal></goals>
-              <configuration>
-                <executable>${jdk.tools}java</executable>
-                <arguments>
-                  <argument>-cp</argument>
-                  <argument>${maven.multiModuleProjectDirectory}/workshop/prelink/target/classes</argument>
-                  <argument>barnabas.prelink.PomVersion</argument>
-                  <argument>0.4.0</argument>
-                  <argument>${project.basedir}/src/main/artifact/pom.xml</argument>
-                </arguments>
-                <outputFile>${project.build.directory}/earlier-poms/0.4.0.pom</outputFile>
               </configuration>
             </execution>
             <execution>

@@ -170,7 +170,7 @@ lint() {
 
 # Installs the jars that build_all made. Inside a parallel build, install-file would disturb the other modules.
 install_artifacts() {
-  mvn -B -ntp -q -pl :application,:testkit,:testkit-schemas install:install-file@artifact{,-as-snapshot,-as-0.3.0,-as-0.4.0}
+  mvn -B -ntp -q -pl :application,:testkit,:testkit-schemas install:install-file@artifact
 }
 
 # Runs the compiled tests that standard input lists and that match a JUnit tag expression; see workshop/queue.

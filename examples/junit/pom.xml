@@ -23,8 +23,7 @@
     <dependency>
       <groupId>dev.barnabas</groupId>
       <artifactId>testkit</artifactId>
-      <!-- The name of the installed version in projects for Barnabas 0.1 and 0.2. New ones use its number. -->
-      <version>0.1.0-SNAPSHOT</version>
+      <version>0.5.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// The client and the testkit as applications have them, one jar each: they go together on a class
 /// path, whichever is first, and with any version of Kafka's client.
@@ -112,17 +111,13 @@ class ArtifactsTest {
     }
   }
 
-  /// `examples/junit` builds with the first of them.
-  @ParameterizedTest
-  @ValueSource(strings = {"application", "testkit"})
-  void eachAlsoHasTheVersionsThatEarlierProjectsAskFor(String module) throws IOException {
-    Path folder = Checkout.ROOT.resolve("sdk/" + module).resolve("target/artifact");
-    String pom = Files.readString(folder.resolve("pom.xml"));
-
-    for (String version : List.of("0.1.0-SNAPSHOT", "0.3.0", "0.4.0")) {
-      assertThat(Files.readString(folder.resolve(version + ".pom")))
-          .isEqualTo(pom.replaceFirst("<version>[^<]+", "<version>" + version));
-    }
+  /// Under the version of a release, these jars would change the projects that ask for it.
+  @Test
+  void theBuildInstallsTheJarsOnlyUnderTheirOwnVersion() throws IOException {
+    assertThat(Files.readAllLines(Checkout.ROOT.resolve("pom.xml")))
+        .filteredOn(line -> line.contains("<pomFile>"))
+        .map(String::strip)
+        .containsExactly("<pomFile>${artifact.folder}/pom.xml</pomFile>");
   }
 
   @Test
