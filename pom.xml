@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.barnabas</groupId>
   <artifactId>barnabas</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Barnabas</name>
   <description>An event streaming platform that speaks the Apache Kafka protocol</description>

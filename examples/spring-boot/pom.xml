@@ -31,7 +31,7 @@
     <dependency>
       <groupId>dev.barnabas</groupId>
       <artifactId>testkit</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -6,7 +6,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.barnabas</groupId>
   <artifactId>java-2.8.2</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>

@@ -6,7 +6,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.barnabas</groupId>
   <artifactId>compat-spring-cloud-stream</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <dependencyManagement>
     <dependencies>
       <dependency>

@@ -6,7 +6,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.barnabas</groupId>
   <artifactId>spring-kafka</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <dependencies>
     <dependency><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId><version>4.2.1</version></dependency>
   </dependencies>

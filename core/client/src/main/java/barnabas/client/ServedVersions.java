@@ -19,7 +19,7 @@ final class ServedVersions {
   static final ApiVersionsRequest REQUEST =
       ApiVersionsRequest.DEFAULT
           .withClientSoftwareName("barnabas")
-          .withClientSoftwareVersion("0.5.0");
+          .withClientSoftwareVersion("0.6.0");
 
   /// No broker needs more for its answer.
   static final int ANSWER_BYTES_MAX = 1 << 20;

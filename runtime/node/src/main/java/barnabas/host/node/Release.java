@@ -6,14 +6,14 @@ import java.util.regex.Pattern;
 
 /// A release of Barnabas.
 ///
-/// @param name such as `0.5.0+TIME.COMMIT`; empty if unknown
+/// @param name such as `0.6.0+TIME.COMMIT`; empty if unknown
 /// @param levelMax the highest level of `barnabas.version` that it supports
 public record Release(String name, short levelMax) {
 
   /// The running release. The launcher supplies the build's name.
   public static final Release RUNNING =
       new Release(
-          System.getProperty("barnabas.release", "0.5.0"),
+          System.getProperty("barnabas.release", "0.6.0"),
           Features.highestLevel(Features.SUPPORTED));
 
   /// Other releases parse this line, so it must not change.
