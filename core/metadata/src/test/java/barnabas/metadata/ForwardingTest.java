@@ -166,7 +166,7 @@ class ForwardingTest {
     old.answer(old.start(2, Map.of()), new ReadIndex());
 
     assertThat(first.image().features())
-        .containsEntry(Features.BARNABAS_VERSION, Features.OWNERSHIP_LEVEL);
+        .containsEntry(Features.BARNABAS_VERSION, Features.HIGHEST_LEVEL);
   }
 
   @Test

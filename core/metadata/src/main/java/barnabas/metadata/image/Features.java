@@ -47,7 +47,7 @@ public final class Features {
   /// brokers are fenced. Level 2: replicas move. Level 3: ACLs and SCRAM users. Level 4: SQL of
   /// language version 2 with fail-over, dynamic TLS and SASL configs, and the schema registry.
   /// Level 5: automatic balancing and unloaded logs. Level 6: elections by the ends of logs. Level
-  /// 7: stores have owners. It is never lowered.
+  /// 7: stores have owners. Level 8: leaders decide on holds. It is never lowered.
   public static final String BARNABAS_VERSION = "barnabas.version";
 
   /// The level of [#BARNABAS_VERSION] from which replicas move between brokers and directories.
@@ -142,6 +142,9 @@ public final class Features {
   /// From this level on, SQL stores language version 5.
   public static final short SQL_LITERALS_LEVEL = 7;
 
+  /// The highest level of [#BARNABAS_VERSION] that this release supports.
+  public static final short HIGHEST_LEVEL = 8;
+
   /// The features that need [#GROUP_TYPES_LEVEL], and are enabled with it.
   private static final List<Feature> GROUP_TYPES =
       List.of(
@@ -153,7 +156,7 @@ public final class Features {
   public static final String LEVEL_MAX_KEY = "barnabas.version.max";
 
   /// The features that are fully implemented here, by name. Clients rely on what is advertised.
-  public static final List<Feature> SUPPORTED = upTo(OWNERSHIP_LEVEL);
+  public static final List<Feature> SUPPORTED = upTo(HIGHEST_LEVEL);
 
   private Features() {}
 

@@ -25,7 +25,7 @@ class NodeLevelsTest {
     assertThat(level()).isEqualTo(1);
 
     houses = new MetadataCluster(3);
-    assertThat(level()).isEqualTo(Features.OWNERSHIP_LEVEL);
+    assertThat(level()).isEqualTo(Features.HIGHEST_LEVEL);
   }
 
   @Test
@@ -42,7 +42,7 @@ class NodeLevelsTest {
     restart(houses.house(1).metadata.controllerId(), NEW);
     assertThat(level()).isEqualTo(1);
     assertThat(raise()).isEqualTo(Verdict.NONE);
-    assertThat(level()).isEqualTo(Features.OWNERSHIP_LEVEL);
+    assertThat(level()).isEqualTo(Features.HIGHEST_LEVEL);
   }
 
   @Test
@@ -62,7 +62,7 @@ class NodeLevelsTest {
     assertThat(level()).isEqualTo(1);
 
     restart(1, NEW);
-    assertThat(level()).isEqualTo(Features.OWNERSHIP_LEVEL);
+    assertThat(level()).isEqualTo(Features.HIGHEST_LEVEL);
 
     restart(1, OLD);
     assertThat(houses.house(1).failures).singleElement().asString().contains("too old");
@@ -84,7 +84,7 @@ class NodeLevelsTest {
   }
 
   private Verdict raise() {
-    var update = new Update(Features.BARNABAS_VERSION, Features.OWNERSHIP_LEVEL, Allowed.UPGRADE);
+    var update = new Update(Features.BARNABAS_VERSION, Features.HIGHEST_LEVEL, Allowed.UPGRADE);
     return houses.answer(houses.house(1), new UpdateFeatures(List.of(update), false));
   }
 }
