@@ -130,7 +130,12 @@ class KubernetesCase(ContainerCase):
         return json.loads(text)
 
     def helm(self, values, **options):
-        return run("helm", "upgrade", "--install", "barnabas", CHART, "-f", "-", stdin=json.dumps(values), **options)
+        return run("helm", "upgrade", "--install", "barnabas", CHART, "--reset-values", "-f", "-",
+                   stdin=json.dumps(values), **options)
+
+    def secret(self, name):
+        data = self.api("GET", f"{CORE}/secrets/{name}")["data"]
+        return {key: base64.b64decode(value).decode() for key, value in data.items()}
 
     def await_rollout(self):
         def complete():
@@ -215,13 +220,18 @@ class Pod:
         for each in self.spec.get("initContainers", []):
             init = self.start(each)
             assert init.process.wait(60) == 0, init.log.read_text()
+        probe, failed_at = self.main["readinessProbe"], time.monotonic()
         while not self.deleted:
             if self.cluster.ended.wait(0.5):
                 return
             if self.name not in self.cluster.held and not (self.container and self.container.running()):
                 assert not self.container or self.container.killed, self.container.log.read_text()[-3000:]
                 self.container = self.start(self.main)
-            if self.ready != self.probe("readinessProbe"):
+            passed = self.probe("readinessProbe")
+            if not passed:
+                failed_at = time.monotonic()
+            successes = 1 + (time.monotonic() - failed_at) // probe["periodSeconds"]
+            if self.ready != (passed and successes >= probe["successThreshold"]):
                 self.ready = not self.ready
                 self.report()
         self.terminate()
@@ -264,8 +274,7 @@ class Pod:
         if "configMap" in source:
             return api("GET", f"{CORE}/configmaps/{source['configMap']['name']}")["data"]
         if "secret" in source:
-            data = api("GET", f"{CORE}/secrets/{source['secret']['secretName']}")["data"]
-            return {name: base64.b64decode(value).decode() for name, value in data.items()}
+            return self.cluster.secret(source["secret"]["secretName"])
         if "serviceAccountToken" in source:
             issued = api("POST", f"{CORE}/serviceaccounts/{self.spec['serviceAccountName']}/token", {"spec": {}})
             return {source["serviceAccountToken"]["path"]: issued["status"]["token"]}

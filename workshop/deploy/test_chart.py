@@ -13,6 +13,8 @@ from kubernetes import CHART, CORE, NAMESPACE, ZONES, KubernetesCase, machine_ip
 
 SERVICE = f"barnabas.{NAMESPACE}.svc.cluster.local"
 BROKER_ONLY = {"image": {"repository": "barnabas-broker"}}
+OPEN = {"security": {"enabled": False}}
+RELEASE_05 = "e28843334"
 SECURITY = {"enabled": True, "tlsSecret": "tls", "passwordSecret": "passwords"}
 TABLES = {"tables": {"enabled": True, "warehouse": "/lake/tables"}, "volumeMounts": [{"name": "lake", "mountPath": "/lake"}],
           "volumes": [{"name": "lake", "persistentVolumeClaim": {"claimName": "lake"}}]}
@@ -27,7 +29,20 @@ STANDBY = {"from": "east-0.test:9094,east-1.test:9094", "fromSecret": "east", "s
 
 
 def render(values, check=True):
-    return run("helm", "template", "barnabas", CHART, "-n", NAMESPACE, "-f", "-", stdin=json.dumps(values), check=check)
+    """Without a cluster, as Argo CD does. Security is off, unless the values mention it."""
+    return run("helm", "template", "barnabas", CHART, "-n", NAMESPACE, "-f", "-", stdin=json.dumps({**OPEN, **values}), check=check)
+
+
+def install_earlier_chart(commit, folder, values):
+    run("git", "-C", CHART.parents[2], "archive", "-o", folder / "earlier.tar", commit, "packaging/helm")
+    run("tar", "-xf", folder / "earlier.tar", "-C", folder)
+    run("helm", "install", "barnabas", folder / "packaging/helm/barnabas", "-f", "-", stdin=json.dumps(values))
+
+
+def admin_properties(ca_file, password):
+    return (f"security.protocol=SASL_SSL\nssl.truststore.location={ca_file}\nsasl.mechanism=SCRAM-SHA-512\n"
+            "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required"
+            f' username="admin" password="{password}";\n')
 
 
 def tiered_in(url, **mount):
@@ -88,12 +103,30 @@ class Values(unittest.TestCase):
         self.assertEqual(render({"standby": None}).stdout, render({}).stdout)
         self.assertEqual(nodes({"standby": STANDBY}), nodes({}))
 
+    def test_without_a_cluster_no_secret_is_generated_and_no_port_is_left_open(self):
+        for security in ({}, {"tlsSecret": "tls"}, {"passwordSecret": "passwords"}):
+            refusal = render({"security": security, "monitoring": {"podMonitor": True}}, check=False).stderr
+            self.assertRegex(refusal, "security.tlsSecret and security.passwordSecret.*security.enabled=false")
+
+        rendered = render({"security": {"tlsSecret": "tls", "passwordSecret": "passwords"}}).stdout
+
+        self.assertNotRegex(rendered, "kind: Secret|PLAINTEXT")
+        self.assertIn("CLIENT:SASL_SSL", rendered)
+
+    def test_the_readiness_probe_makes_the_pause_between_two_pods(self):
+        for values in ({}, {"stopHoldSeconds": 0}, {"voters": 1}):
+            rendered = render(values).stdout
+
+            probe = dict(re.findall(r"(\w+): (\d+)\n", re.search(r"readinessProbe:\n( {12}.*\n)+", rendered)[0]))
+            # A kubelet adds a probe when the container has started.
+            self.assertGreaterEqual((int(probe.get("successThreshold", 1)) - 2) * int(probe["periodSeconds"]), 10)
+            self.assertNotRegex(rendered, "(?m)^ *minReadySeconds:")
+
     def test_values_that_expose_or_break_a_cluster_are_refused(self):
         for values, message in (
                 ({"external": {"enabled": True, "type": "NodePort"}}, "without authentication"),
                 ({"external": {"enabled": True, "host": "one.test"}, "security": SECURITY}, "its own name"),
-                ({"security": {"enabled": True}}, "needs security.tlsSecret"),
-                ({"security": {"tlsSecret": "tls"}}, "security.enabled is false"),
+                ({"security": {"enabled": False, "tlsSecret": "tls"}}, "security.enabled is false"),
                 ({"security": {"enable": True}}, "'enable' not allowed"),
                 ({"security": SECURITY, "monitoring": {"podMonitor": True}}, "needs monitoring.basicAuthSecret"),
                 ({"tables": {"enabled": True}}, "tables.warehouse: give a bucket"),
@@ -151,10 +184,121 @@ class ControlPlane(KubernetesCase):
         self.assertEqual((deployment["replicas"], deployment["strategy"]), (1, {"type": "Recreate"}))
 
 
+class GeneratedSecrets(KubernetesCase):
+    def kubelet(self):
+        """No pod runs."""
+
+    def secrets(self):
+        return {name: self.secret(f"barnabas-generated-{name}") for name in ("ca", "tls", "passwords")}
+
+    def protocols(self):
+        settings = self.api("GET", f"{CORE}/configmaps/barnabas")["data"]["server.properties"]
+        return set(re.findall(r":(\w+)", re.search("listener.security.protocol.map=.*", settings)[0]))
+
+    def await_volumes(self):
+        until("a volume claim", lambda: self.api("GET", f"{CORE}/persistentvolumeclaims")["items"])
+
+    def assert_certificate_names(self, *hosts):
+        for key, text in self.secret("barnabas-generated-tls").items():
+            (self.folder / key).write_text(text)
+        for host in hosts:
+            run("openssl", "verify", "-x509_strict", "-purpose", "sslserver", "-CAfile", self.folder / "ca.crt",
+                "-verify_ip" if host[0].isdigit() else "-verify_hostname", host, self.folder / "tls.crt")
+
+    def test_a_default_installation_is_secured_and_keeps_its_secrets(self):
+        self.helm({})
+        self.assertEqual(self.protocols(), {"SASL_SSL"})
+        first = self.secrets()
+        self.await_volumes()
+
+        self.helm({"replicas": 4, "backup": BACKUP, "monitoring": EVERYTHING["monitoring"]})
+        self.assertEqual(self.secrets(), first)
+        manifest = run("helm", "get", "manifest", "barnabas").stdout
+        run("helm", "rollback", "barnabas")
+        run("helm", "uninstall", "barnabas")
+        self.helm({})
+
+        self.assertEqual(self.secrets(), first)
+        self.assertEqual(set(re.findall(r'(?:secretName|secret: {name): "(barnabas.*?|)"', manifest)),
+                         {"barnabas-generated-tls", "barnabas-generated-passwords"})
+        self.assertEqual(set(first["tls"]), {"tls.crt", "tls.key", "ca.crt"})
+        self.assertRegex("{admin-password} {node-password}".format(**first["passwords"]), r"^(\w{32}) (?!\1)\w{32}$")
+        self.assert_certificate_names(SERVICE, "barnabas", f"barnabas.{NAMESPACE}.svc", "localhost", "127.0.0.1",
+                                      f"barnabas-3.barnabas-nodes.{NAMESPACE}.svc.cluster.local")
+
+    def test_the_same_ca_signs_new_names_and_a_renewal(self):
+        self.helm({})
+        first = self.secrets()
+
+        self.helm({"external": {"enabled": True, "host": "kafka-{id}.example.test"}})
+        self.assert_certificate_names(SERVICE, "kafka-0.example.test", "kafka-2.example.test")
+        self.helm({"external": {"enabled": True, "type": "NodePort", "host": "127.0.2.1"}})
+        self.assert_certificate_names(SERVICE, "127.0.2.1")
+        run("kubectl", "delete", "secret", "barnabas-generated-tls")
+        self.helm({})
+
+        self.assert_certificate_names(SERVICE)
+        self.assertNotEqual(self.secrets()["tls"]["tls.crt"], first["tls"]["tls.crt"])
+        self.assertEqual(self.secrets()["tls"]["ca.crt"], first["ca"]["tls.crt"])
+        self.assertIn("set external.host", self.helm({"external": {"enabled": True, "type": "NodePort"}}, check=False).stderr)
+
+    def test_an_open_cluster_stays_open_until_it_is_stopped_and_secured(self):
+        values = {"monitoring": {"podMonitor": True}, "standby": {"from": "east:9092"}}
+        install_earlier_chart(RELEASE_05, self.folder, values)
+        self.await_volumes()
+
+        for refused in (values, {}, {"security": SECURITY}):
+            self.assertIn("security.enabled=false", self.helm(refused, check=False).stderr)
+        run("helm", "upgrade", "barnabas", CHART, "--reuse-values")
+        self.helm({**values, **OPEN})
+        self.assertEqual(self.protocols(), {"PLAINTEXT"})
+
+        run("kubectl", "delete", "statefulset", "barnabas")
+        self.assertRegex(self.helm({}, check=False).stderr, "security.passwordSecret.*security.enabled=false")
+        self.helm({"security": {"passwordSecret": "passwords"}})
+        self.assertEqual(self.protocols(), {"SASL_SSL"})
+
+    def test_a_secured_cluster_is_not_opened_and_gets_no_other_secrets(self):
+        install_earlier_chart(RELEASE_05, self.folder, {"security": SECURITY})
+
+        for security, message in (({"enabled": False}, "security.enabled=true"),
+                                  ({"tlsSecret": "tls"}, "security.passwordSecret=passwords"),
+                                  ({"passwordSecret": "passwords"}, "security.tlsSecret=tls")):
+            self.assertIn(message, self.helm({"security": security}, check=False).stderr)
+        self.helm({"security": SECURITY})
+
+        self.assertNotIn("generated", run("kubectl", "get", "secrets").stdout)
+
+    def test_running_pods_get_another_secret_only_with_the_same_ca_and_password(self):
+        self.helm({})
+
+        for value, name, key in (("tlsSecret", "tls", "ca.crt"), ("passwordSecret", "passwords", "node-password")):
+            same = self.secret(f"barnabas-generated-{name}")[key]
+            run("kubectl", "create", "secret", "generic", f"same-{name}", f"--from-literal={key}={same}")
+            run("kubectl", "create", "secret", "generic", f"other-{name}", f"--from-literal={key}=other")
+            self.assertIn(f"the same {key}", self.helm({"security": {value: f"other-{name}"}}, check=False).stderr)
+            self.helm({"security": {value: f"same-{name}"}})
+
+    def test_a_lost_secret_is_not_replaced(self):
+        self.helm({})
+
+        for name in ("barnabas-generated-passwords", "barnabas-generated-ca"):
+            saved = run("kubectl", "get", "secret", name, "-o", "json").stdout
+            run("kubectl", "delete", "secret", name)
+            self.assertIn(f"{name} is missing", self.helm({}, check=False).stderr)
+            run("kubectl", "create", "-f", "-", stdin=saved)
+
+
 class Defaults(KubernetesCase):
-    def client(self):
-        return Container(self, "barnabas-broker", Host(), "client", {"BARNABAS_BOOTSTRAP_SERVER": f"{SERVICE}:9092"},
-                         command=["sleep", "600"])
+    def client(self, secured=True):
+        """With the generated secrets, as the manual describes."""
+        env, folder = {"BARNABAS_BOOTSTRAP_SERVER": f"{SERVICE}:9092"}, self.volume("client")
+        if secured:
+            password = self.secret("barnabas-generated-passwords")["admin-password"]
+            (folder / "ca.crt").write_text(self.secret("barnabas-generated-tls")["ca.crt"])
+            (folder / "properties").write_text(admin_properties("/client/ca.crt", password))
+            env["BARNABAS_COMMAND_CONFIG"] = "/client/properties"
+        return Container(self, "barnabas-broker", Host(), "client", env, [(folder, "/client", True)], ["sleep", "600"])
 
     def test_an_update_waits_for_replicas_and_loses_nothing(self):
         self.helm(BROKER_ONLY)
@@ -186,14 +330,22 @@ class Defaults(KubernetesCase):
         sent = client.exec("cat", "/tmp/sent").stdout.split()
         self.assertEqual(sorted(client.exec("barnabas", "consume", "orders").stdout.split(), key=int), sent)
         self.assertIn("604800000000", client.exec("barnabas", "configs", "describe", "--broker", "0", "--all").stdout)
+        self.assert_ports_need_a_password()
         print(f"{len(sent)} records ", end="", flush=True)
 
-    def test_a_cluster_stays_inside_is_monitored_grows_and_keeps_its_budget(self):
-        values = {**BROKER_ONLY, "monitoring": {"podMonitor": True, "rules": True}}
+    def assert_ports_need_a_password(self):
+        self.outside_hosts.set({SERVICE: self.pods["barnabas-0"].host.ip})
+        trust = ssl.create_default_context(cadata=self.secret("barnabas-generated-tls")["ca.crt"])
+        for path in ("9404/metrics", "9481/subjects", "9481/console/api/v1/topics"):
+            self.assertEqual(request(f"https://{SERVICE}:{path}", trust)[0], 401, path)
+        self.assertNotEqual(self.client(secured=False).exec("barnabas", "topics", "list", check=False).returncode, 0)
+
+    def test_an_open_cluster_stays_inside_is_monitored_grows_and_keeps_its_budget(self):
+        values = {**BROKER_ONLY, **OPEN, "monitoring": {"podMonitor": True, "rules": True}}
         self.helm(values)
         self.await_rollout()
         first = dict(self.pods)
-        client = self.client()
+        client = self.client(secured=False)
 
         self.assertEqual({each["spec"]["type"] for each in self.api("GET", f"{CORE}/services")["items"]}, {"ClusterIP"})
         self.assertEqual(len({pod.spec["nodeName"] for pod in first.values()}), 3)
@@ -245,11 +397,7 @@ class Release03(KubernetesCase):
     COMMIT = "f3cb6aa3"
 
     def test_its_chart_starts_this_image_and_its_values_start_this_chart(self):
-        archive = self.folder / "earlier.tar"
-        run("git", "-C", CHART.parents[2], "archive", "-o", archive, self.COMMIT, "packaging/helm")
-        run("tar", "-xf", archive, "-C", self.folder)
-        run("helm", "install", "barnabas", self.folder / "packaging/helm/barnabas", "-f", "-",
-            stdin=json.dumps(BROKER_ONLY))
+        install_earlier_chart(self.COMMIT, self.folder, BROKER_ONLY)
         self.await_rollout()
         self.pods["barnabas-0"].container.exec("barnabas", "produce", "orders", stdin="one\n")
 
@@ -260,14 +408,14 @@ class Release03(KubernetesCase):
         self.assertEqual(self.pods["barnabas-1"].container.exec("barnabas", "consume", "orders").stdout, "one\n")
 
 
-class Release04(Release03):
-    COMMIT = "7b3516f45"
+class Release05(Release03):
+    COMMIT = RELEASE_05
 
 
 class SingleNode(KubernetesCase):
     def test_a_node_port_serves_clients_tables_are_written_and_sql_stays_off(self):
         self.create_shared_claim("lake")
-        self.helm({**TABLES, "replicas": 1, "voters": 1,
+        self.helm({**TABLES, **OPEN, "replicas": 1, "voters": 1,
                    "external": {"enabled": True, "type": "NodePort", "allowUnauthenticated": True}})
         self.await_rollout()
         pod = self.pods["barnabas-0"]
@@ -296,9 +444,7 @@ class Secured(KubernetesCase):
 
     def from_outside(self, password, *command, **options):
         file = self.folder / "client.properties"
-        file.write_text(f"security.protocol=SASL_SSL\nssl.truststore.location={self.ca}.crt\nsasl.mechanism=SCRAM-SHA-512\n"
-                        "sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required"
-                        f' username="admin" password="{password}";\n')
+        file.write_text(admin_properties(f"{self.ca}.crt", password))
         return barnabas(*command, "-b", "kafka-1.example.test:9094", "--command-config", file, **options)
 
     def test_all_parts_run_with_tls_passwords_and_racks(self):

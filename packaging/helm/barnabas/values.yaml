@@ -92,10 +92,11 @@ cpu:
 
 # TLS, SCRAM and ACLs on every port.
 security:
-  enabled: false
-  # A secret with tls.crt, tls.key and ca.crt.
+  # With false, whoever reaches the pods can read, change and delete everything.
+  enabled: true
+  # A secret with tls.crt, tls.key and ca.crt. Default: generated. helm template and Argo CD need your own.
   tlsSecret: ""
-  # A secret with admin-password and node-password.
+  # A secret with admin-password and node-password. Default: generated, as above.
   passwordSecret: ""
   # Further super users, besides admin.
   superUsers: []

@@ -132,12 +132,7 @@ capabilities:
 {{- if lt (int .Values.replicas) (int .Values.voters) -}}
 {{- fail "replicas must be at least voters; for a single node, set both to 1" -}}
 {{- end -}}
-{{- if and $security.enabled (not (and $security.tlsSecret $security.passwordSecret)) -}}
-{{- fail "security.enabled needs security.tlsSecret and security.passwordSecret" -}}
-{{- end -}}
-{{- if and (not $security.enabled) (or $security.tlsSecret $security.passwordSecret $external.tlsSecret) -}}
-{{- fail "a secret for TLS or passwords is named, but security.enabled is false" -}}
-{{- end -}}
+{{- include "barnabas.validateSecurity" . -}}
 {{- if $external.enabled -}}
 {{- if not (or $security.enabled $external.allowUnauthenticated) -}}
 {{- fail "external.enabled would expose the cluster without authentication; set security.enabled, or external.allowUnauthenticated" -}}

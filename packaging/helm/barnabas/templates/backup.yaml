@@ -89,11 +89,11 @@ spec:
               emptyDir: {medium: Memory, sizeLimit: 1Mi}
             - name: tls
               secret:
-                secretName: {{ $security.tlsSecret | quote }}
+                secretName: {{ include "barnabas.tlsSecret" . | quote }}
                 items: [{key: ca.crt, path: ca.crt}]
             - name: passwords
               secret:
-                secretName: {{ $security.passwordSecret | quote }}
+                secretName: {{ include "barnabas.passwordSecret" . | quote }}
                 items: [{key: admin-password, path: admin-password, mode: 0440}]
             {{- end }}
             {{- with $backup.passwordSecret }}

@@ -22,7 +22,7 @@ spec:
       tlsConfig:
         serverName: {{ include "barnabas.service" . }}
         ca:
-          secret: {name: {{ .Values.security.tlsSecret | quote }}, key: ca.crt}
+          secret: {name: {{ include "barnabas.tlsSecret" . | quote }}, key: ca.crt}
       basicAuth:
         username: {name: {{ $monitoring.basicAuthSecret | quote }}, key: username}
         password: {name: {{ $monitoring.basicAuthSecret | quote }}, key: password}

@@ -16,10 +16,9 @@ spec:
   serviceName: {{ $name }}-nodes
   # No node is ready before it has found the others.
   podManagementPolicy: Parallel
-  # The next pod is replaced when this one is ready, that is in sync, and has had time to lead its partitions again.
+  # The next pod is replaced when this one is ready.
   updateStrategy:
     type: RollingUpdate
-  minReadySeconds: 10
   selector:
     matchLabels: {{- include "barnabas.selector" . | nindent 6 }}
   template:
@@ -155,10 +154,15 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 6
+          # A pod is ready at least 10 s after it is in sync, when it has had time to lead its partitions again.
+          # minReadySeconds can't give that pause: evictions ignore it, and so do updates up to Kubernetes 1.33
+          # (kubernetes/kubernetes#119234).
           readinessProbe:
             httpGet: {path: /ready, port: metrics, scheme: {{ $scheme }}}
-            periodSeconds: 5
+            periodSeconds: 2
             timeoutSeconds: 5
+            successThreshold: 7
+            failureThreshold: 7
           {{- if and (gt (int .Values.stopHoldSeconds) 0) (gt (int .Values.voters) 1) }}
           lifecycle:
             preStop:
@@ -198,9 +202,9 @@ spec:
           emptyDir: {}
         {{- if $secure }}
         - name: tls
-          secret: {secretName: {{ .Values.security.tlsSecret | quote }}, defaultMode: 0440}
+          secret: {secretName: {{ include "barnabas.tlsSecret" . | quote }}, defaultMode: 0440}
         - name: passwords
-          secret: {secretName: {{ .Values.security.passwordSecret | quote }}, defaultMode: 0440}
+          secret: {secretName: {{ include "barnabas.passwordSecret" . | quote }}, defaultMode: 0440}
         {{- end }}
         {{- if and $external.enabled $external.tlsSecret }}
         - name: external-tls
