@@ -112,7 +112,8 @@ jobs:
     steps:
       - *checkout
       - *micromamba
-      - uses: actions/download-artifact@v5
+      - &download
+        uses: actions/download-artifact@v5
         with:
           pattern: publish-*
           path: target/publish
@@ -122,7 +123,7 @@ jobs:
           SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
           SIGNING_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
       - run: packaging/publish images
-        env:
+        env: &registry
           REGISTRY_USER: ${{ secrets.REGISTRY_USER || github.actor }}
           REGISTRY_PASSWORD: ${{ secrets.REGISTRY_PASSWORD || github.token }}
       - name: Attach the files to the release
@@ -134,7 +135,7 @@ jobs:
           gh release upload "$RELEASE_TAG" --clobber target/publish/files/*
           gh release edit "$RELEASE_TAG" --draft=false
 
-  # Maven Central never replaces a version, so this comes after all that can fail.
+  # Maven Central never replaces a version, so this comes after the uploads that can be repeated.
   maven:
     needs: upload
     runs-on: ubuntu-24.04
@@ -163,3 +164,18 @@ jobs:
       - uses: actions/deploy-pages@v4
         with:
           artifact_name: ${{ needs.common.outputs.site }}
+
+  # Users of the tag latest get a release only when all of it is published.
+  latest:
+    needs: [maven, site]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: read
+      packages: write
+    steps:
+      - *checkout
+      - *micromamba
+      - *download
+      - run: packaging/publish latest
+        env: *registry

@@ -50,6 +50,7 @@ class Uploads(unittest.TestCase):
             REGISTRY_AUTH_FILE=str(cls.folder / "auth.json"), HELM_REGISTRY_CONFIG=str(cls.folder / "auth.json"))
         publish("images")
         publish("maven")
+        publish("latest")
         run("podman", "rmi", "--all", "--force")
         run("podman", "login", "--username", USER, "--password-stdin", PREFIX.split("/")[0], stdin=PASSWORD)
 
@@ -100,8 +101,8 @@ class Uploads(unittest.TestCase):
 
     def test_the_chart_and_the_compose_files_name_the_published_image(self):
         image = f"{PREFIX}/barnabas:{VERSION}"
-        manifests = run(HELM, "template", "streams", f"oci://{PREFIX}/charts/barnabas", "--version", VERSION,
-                        "--kube-version", "1.34.0").stdout
+        manifests = run(HELM, "template", "streams", f"oci://{PREFIX}/barnabas-chart", "--version", VERSION,
+                        "--kube-version", "1.34.0", "--set", "security.enabled=false").stdout
         self.assertEqual(set(re.findall(r'image: "?([^"\s]+)', manifests)), {image})
         for file in (ROOT / "packaging/compose").glob("*.yaml"):
             images = run(ROOT / "target/containers/tools/bin/docker-compose", "-f", FILES / f"compose-{file.name}",
