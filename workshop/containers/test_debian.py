@@ -36,7 +36,7 @@ class Debian(EngineCase):
         until("the broker", lambda: service.exec("barnabas", "topics", "list", check=False).returncode == 0)
         return service
 
-    def test_only_the_group_reads_the_tables_and_a_purge_keeps_them(self):
+    def test_only_the_group_reads_the_tables_and_a_purge_keeps_all_data(self):
         self.install()
         service = self.start_service()
 
@@ -51,6 +51,7 @@ class Debian(EngineCase):
         # The broker's claim to the folder is no file of a table, and only the broker reads it.
         read = "grep -rl --exclude-dir=barnabas-owner PAR1 /var/lib/barnabas-tables"
         self.assertIn("Keeping the Iceberg tables", as_user("root", "dpkg --purge barnabas").stdout)
+        self.assertIn("barnabas.identity", as_user("root", "ls /var/lib/barnabas").stdout)
         self.assertIn(".parquet", as_user("nobody:barnabas", read).stdout)
         self.assertIn("Permission denied", as_user("nobody", read, check=False).stderr)
 
