@@ -26,6 +26,9 @@ services:
       KAFKA_CONNECT_LISTENER: 0.0.0.0:8083
       KAFKA_CONNECT_ENABLE: ${BARNABAS_CONNECT:-false}
       KAFKA_METRICS_LISTENER: 0.0.0.0:9404
+      # The node refuses another address than loopback, unless that is allowed. Remove both lines when you secure it.
+      PUBLISHED_ADDRESS: ${BARNABAS_BIND:-127.0.0.1}
+      PUBLISH_UNAUTHENTICATED: ${BARNABAS_ALLOW_UNAUTHENTICATED:-false}
       BARNABAS_BOOTSTRAP_SERVER: kafka:19092
     ports:
       - ${BARNABAS_BIND:-127.0.0.1}:9092:9092 # Kafka

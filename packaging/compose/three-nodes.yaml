@@ -30,6 +30,9 @@ x-settings: &settings
   KAFKA_INTER_BROKER_LISTENER_NAME: INSIDE
   KAFKA_CONNECT_ENABLE: ${BARNABAS_CONNECT:-false}
   KAFKA_METRICS_LISTENER: 0.0.0.0:9404
+  # The node refuses another address than loopback, unless that is allowed. Remove both lines when you secure it.
+  PUBLISHED_ADDRESS: ${BARNABAS_BIND:-127.0.0.1}
+  PUBLISH_UNAUTHENTICATED: ${BARNABAS_ALLOW_UNAUTHENTICATED:-false}
   BARNABAS_BOOTSTRAP_SERVER: 127.0.0.1:19092
 
 services:

@@ -3,6 +3,9 @@
 import json
 import socket
 import struct
+import tempfile
+import unittest
+from pathlib import Path
 
 from engine import HOME, ROOT, EngineCase, barnabas, compose, get, resolve, run, until
 
@@ -31,6 +34,28 @@ class Files(ComposeCase):
                 services = resolve(FILES / file, **variables)["services"].values()
                 ports = [port for each in services for port in each.get("ports", [])]
                 self.assertEqual({port["host_ip"] for port in ports}, {address})
+
+
+class Exposure(unittest.TestCase):
+    def test_a_node_that_is_published_beyond_loopback_starts_only_with_consent(self):
+        # The image's entry point runs outside of a container, with a command that prints its arguments as the broker.
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (folder / "barnabas").symlink_to("/bin/echo")
+        run(ROOT / "packaging/image/install", folder)
+        consent = {"BARNABAS_ALLOW_UNAUTHENTICATED": "true"}
+        for variables, starts in (({}, True), ({"BARNABAS_BIND": "127.0.0.2"}, True),
+                                  ({"BARNABAS_BIND": "[::1]"}, True),
+                                  ({"BARNABAS_BIND": "0.0.0.0"}, False), ({"BARNABAS_BIND": "[::]"}, False),
+                                  ({"BARNABAS_BIND": "0.0.0.0", **consent}, True)):
+            nodes = [each for file in FILES.glob("*.yaml") for each in resolve(file, **variables)["services"].values()
+                     if "ports" in each]
+            self.assertEqual(len(nodes), 6)
+            for node in nodes:
+                ended = run(folder / "opt/barnabas/image/run", check=False, PATH=f"{folder}:/usr/bin:/bin",
+                            **node["environment"])
+
+                refused = "set BARNABAS_ALLOW_UNAUTHENTICATED=true" in ended.stderr
+                self.assertEqual(("start /" in ended.stdout, refused), (starts, not starts), (variables, ended))
 
 
 class OneNode(ComposeCase):
