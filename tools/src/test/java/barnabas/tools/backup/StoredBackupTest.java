@@ -36,7 +36,7 @@ class StoredBackupTest extends TwoClusters {
 
   /// `workshop/releases/store-backup` has made these, each with a second, incremental backup.
   @ParameterizedTest
-  @ValueSource(strings = {"0.3", "0.4"})
+  @ValueSource(strings = {"0.3", "0.4", "0.5"})
   void schemasTransactionsGroupsAndQueuesOfAReleaseAreRestored(String release) throws Exception {
     Path password = Files.writeString(folder.resolve("password"), "stored");
     Map<String, String> settings =

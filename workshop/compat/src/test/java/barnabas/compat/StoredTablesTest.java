@@ -1,7 +1,5 @@
 package barnabas.compat;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +12,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,8 +25,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 final class StoredTablesTest {
   private static final Path ARCHIVES = Path.of("../releases/src/test/resources/tables");
-
-  /// Iceberg's files have absolute paths, so the builds on one machine take turns with this link.
   private static final Path WAREHOUSE = Path.of("/tmp/barnabas-stored-tables");
 
   private final String http = "127.0.0.1:" + Ports.free();
@@ -51,13 +46,9 @@ final class StoredTablesTest {
         group.initial.rebalance.delay.ms=0
         """
             .formatted(http, WAREHOUSE);
-    try (var turn = FileChannel.open(Path.of(WAREHOUSE + ".lock"), CREATE, WRITE);
-        var _ = turn.lock()) {
-      Files.deleteIfExists(WAREHOUSE);
-      Files.createSymbolicLink(WAREHOUSE, folder.resolve("warehouse"));
+    try (var paths = StoredPaths.link(WAREHOUSE, folder)) {
       List<String> tables = List.of(WAREHOUSE.resolve("kafka").toFile().list());
-      try (Broker broker =
-          Broker.start(folder.resolve("data"), Setup.of(List.of(), settings, List.of()))) {
+      try (Broker broker = Broker.start(paths.data(), Setup.of(List.of(), settings, List.of()))) {
         Cli cli = Cli.of(broker);
 
         cli.run(
@@ -78,8 +69,6 @@ final class StoredTablesTest {
           assertThat(tables).anyMatch(metadata("kafka", topic).get("location").asText()::endsWith);
         }
         assertThatDamagedMetadataIsRefused();
-      } finally {
-        Files.delete(WAREHOUSE);
       }
     }
   }

@@ -53,6 +53,7 @@ final class FolderMaker {
       maker.make(version + "-unloaded", List.of("data-0", "data-1"), true, UNLOADING);
       maker.makeCluster(version);
       maker.makeQueues(version);
+      maker.makeFullJournal(version);
     } finally {
       // The other nodes of one that did not start.
       ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly);
@@ -133,6 +134,21 @@ final class FolderMaker {
     store(folder, archive);
   }
 
+  private void makeFullJournal(String version)
+      throws IOException, InterruptedException, ExecutionException {
+    Path archive = Today.JOURNALS.resolve(version + ".zip");
+    if (isStored(archive)) {
+      return;
+    }
+    Path folder = scratch.resolve("journal");
+    Path directory = folder.resolve("data");
+    try (var node = release.start(List.of(directory), StoredJournalWorkload.SMALLEST_RING)) {
+      StoredJournalWorkload.play(node, directory);
+    }
+    Files.createDirectories(Today.JOURNALS);
+    store(folder, archive);
+  }
+
   private static void kill(List<Node> nodes) {
     nodes.forEach(Node::beginKill);
     nodes.forEach(Node::kill);
@@ -148,7 +164,7 @@ final class FolderMaker {
 
   private static void store(Path folder, Path archive) throws IOException {
     try (Stream<Path> directories = Files.list(folder)) {
-      for (Path directory : directories.toList()) {
+      for (Path directory : directories.filter(Files::isDirectory).toList()) {
         Files.deleteIfExists(directory.resolve(".lock"));
         // Only its size matters, and its random bytes would be most of the archive.
         Path reserve = directory.resolve("reserve");

@@ -14,8 +14,6 @@ import barnabas.replica.remote.StateFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -59,10 +57,12 @@ class StoredTiersTest {
 
     Server server = Server.start(keys, failures::add);
     try {
-      assertThat(values(server, "plain"))
+      assertThat(Today.values(server, new TopicPartition("plain", 0)))
           .isEqualTo(IntStream.rangeClosed(1, 1_000).mapToObj(String::valueOf).toList());
-      assertThat(values(server, "transactional")).containsExactly("first", "last");
-      assertThat(values(server, "compacted")).containsExactly("kept", "new");
+      assertThat(Today.values(server, new TopicPartition("transactional", 0)))
+          .containsExactly("first", "last");
+      assertThat(Today.values(server, new TopicPartition("compacted", 0)))
+          .containsExactly("kept", "new");
       assertThat(failures).isEmpty();
     } finally {
       server.stop();
@@ -95,21 +95,5 @@ class StoredTiersTest {
       return new StateFolder("stored", StateFolder.origins(store, "stored").iterator().next(), kind)
           .read(store, Assertions::fail).pieces().stream().map(each -> each.content()).toList();
     }
-  }
-
-  private static List<String> values(Server server, String topic) {
-    var partition = new TopicPartition(topic, 0);
-    List<String> values = new ArrayList<>();
-    try (var consumer =
-        StoredClusterWorkload.consumer(
-            Map.of("bootstrap.servers", Today.address(server)),
-            Map.of("isolation.level", "read_committed"))) {
-      consumer.assign(List.of(partition));
-      long end = consumer.endOffsets(List.of(partition)).get(partition);
-      while (consumer.position(partition) < end) {
-        consumer.poll(Duration.ofMillis(100)).forEach(each -> values.add(each.value()));
-      }
-    }
-    return values;
   }
 }

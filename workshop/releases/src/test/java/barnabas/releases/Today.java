@@ -6,11 +6,15 @@ import barnabas.host.config.StartRefused;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /// The broker built from the current sources, and the stored folders that it is tested on.
 final class Today {
@@ -23,6 +27,9 @@ final class Today {
 
   /// The stored folders of clusters with a queue, a streams group and a delegation token.
   static final Path QUEUES = RESOURCES.resolve("queues");
+
+  /// The stored folders of nodes that were killed with a full journal.
+  static final Path JOURNALS = RESOURCES.resolve("journals");
 
   /// Nothing is deleted for its age, whatever the day is, and ACLs can be listed.
   static final String[] SETTINGS = {
@@ -66,5 +73,21 @@ final class Today {
   /// Where a broker listens, as clients want it.
   static String address(Server server) {
     return server.listeners().getFirst().replaceFirst(".*//", "");
+  }
+
+  /// The committed values of a partition.
+  static List<String> values(Server server, TopicPartition partition) {
+    List<String> values = new ArrayList<>();
+    try (var consumer =
+        StoredClusterWorkload.consumer(
+            Map.of("bootstrap.servers", address(server)),
+            Map.of("isolation.level", "read_committed"))) {
+      consumer.assign(List.of(partition));
+      long end = consumer.endOffsets(List.of(partition)).get(partition);
+      while (consumer.position(partition) < end) {
+        consumer.poll(Duration.ofMillis(100)).forEach(each -> values.add(each.value()));
+      }
+    }
+    return values;
   }
 }

@@ -26,7 +26,8 @@ class JavaSurfaceTest {
 
   @Test
   void theReleasesHaveLists() throws IOException {
-    assertThat(lists()).contains("java-0.1.txt", "java-0.2.txt", "java-0.3.txt", "java-0.4.txt");
+    assertThat(lists())
+        .contains("java-0.1.txt", "java-0.2.txt", "java-0.3.txt", "java-0.4.txt", "java-0.5.txt");
   }
 
   @ParameterizedTest

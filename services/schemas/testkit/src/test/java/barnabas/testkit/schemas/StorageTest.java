@@ -218,7 +218,7 @@ class StorageTest {
 
   /// The folder and the responses were stored by the first build with a registry, or a release.
   @ParameterizedTest
-  @ValueSource(strings = {"format-1", "0.3", "0.4"})
+  @ValueSource(strings = {"format-1", "0.3", "0.4", "0.5"})
   void aStoredFolderGivesTheStoredResponses(String name, @TempDir Path folder) throws IOException {
     try (var zip = new ZipInputStream(Files.newInputStream(STORED.resolve(name + ".zip")))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
