@@ -10,7 +10,7 @@ from pathlib import Path
 from engine import HOME, ROOT, EngineCase, barnabas, compose, get, resolve, run, until
 
 FILES = ROOT / "packaging/compose"
-EARLIER = {"0.3": "f3cb6aa3", "0.4": "7b3516f45"}
+EARLIER = {"0.3": "f3cb6aa3", "0.4": "7b3516f45", "0.5": "e28843334"}
 QUERY = "SELECT name FROM people LIMIT 1"
 STREAM = "CREATE STREAM people (name STRING) WITH (kafka_topic='people', value_format='JSON')"
 

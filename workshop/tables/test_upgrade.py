@@ -1,4 +1,4 @@
-"""Tables last through upgrades, and through a rollback to release 0.4."""
+"""Tables last through upgrades, and through a rollback to the previous release or to 0.4."""
 
 import json
 import os
@@ -11,8 +11,16 @@ from lost_quorum import TODAY, eventually
 from tables import COMPACTED, ROOT, TableCluster, listens, values
 
 
+def release(commit):
+    return subprocess.check_output([ROOT / "workshop/releases/build", commit], text=True).strip()
+
+
+def previous_release():
+    return release("e28843334")
+
+
 def release_04():
-    return subprocess.check_output([ROOT / "workshop/releases/build", "7b3516f45"], text=True).strip()
+    return release("7b3516f45")
 
 
 def switch(cluster, launcher):
@@ -22,6 +30,19 @@ def switch(cluster, launcher):
 
 
 class Upgrade(unittest.TestCase):
+    def test_a_table_continues_after_an_upgrade_and_a_rollback(self):
+        earlier = previous_release()
+        with TableCluster("previous", 3) as cluster:
+            cluster.begin(launcher=earlier)
+            cluster.create("events")
+            cluster.send_numbers("events", [0])
+            cluster.await_table("events")
+
+            for n, launcher in enumerate((TODAY, earlier, TODAY), start=1):
+                switch(cluster, launcher)
+                cluster.send_numbers("events", [n])
+                self.assertEqual(cluster.numbers("events"), list(range(n + 1)))
+
     def test_each_release_continues_and_cleans_the_files_of_the_other(self):
         earlier = release_04()
         with TableCluster("upgrade", 3) as cluster:

@@ -8,7 +8,7 @@ from typing import Any
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 HERE = ROOT / "workshop/upgrade"
-COMMITS = {"0.1": "f18e3c6", "0.2": "4c8392b", "0.3": "f3cb6aa3", "0.4": "7b3516f45"}
+COMMITS = {"0.1": "f18e3c6", "0.2": "4c8392b", "0.3": "f3cb6aa3", "0.4": "7b3516f45", "0.5": "e28843334"}
 PORTS = itertools.count(int(os.environ.get("UPGRADE_PORT", 16000)))
 WAIT_S = 240
 

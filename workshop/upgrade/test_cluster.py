@@ -14,12 +14,10 @@ from loaded_cluster import LoadedCluster
 from releases import built
 from rig import HOME, say
 
-PREVIOUS, LEVEL_BEFORE, LEVEL_AFTER = "0.4", 6, 7
+PREVIOUS, LEVEL_BEFORE, LEVEL_AFTER = "0.5", 7, 8
 READ_ALL = r"read events|copies_.*|lines_.*|dlq\..*|PAIRS|TOTALS_.*"
 COPY = ("copy classic", "copy consumer")
 STRINGS = "org.apache.kafka.connect.storage.StringConverter"
-NEW_KEY = "log.retention.hold.max.ms"
-NEW_LITERAL = "CREATE STREAM early AS SELECT * FROM events WHERE ROWTIME < '2001-02-03 04:05 UTC';"
 
 
 def totals(name, source, window=""):
@@ -75,8 +73,6 @@ class Upgrade(unittest.TestCase):
         cluster.tool("tables create events --interval 1s --columns", "ID INT")
         cluster.load("write events", *COPY, READ_ALL)
         cluster.tool("configs set --all-brokers sql.node=1")
-        # The previous release stores a key that it does not know, without its value.
-        cluster.tool(f"configs set --all-brokers {NEW_KEY}=86400000")
         cluster.tool("connect plugins add org.apache.kafka:connect-file:4.3.1")
         for name in ("events", "copies_classic"):
             cluster.sql(f"""CREATE STREAM {name} (id INT, k INT, ts BIGINT)
@@ -93,14 +89,10 @@ class Upgrade(unittest.TestCase):
         self.cluster.tool("cluster upgrade --node 3 --execute")
         self.assertIn("upgrade", self.cluster.tool("cluster finalize --execute", code=1))
         self.phase("mixed", upgraded=(3,))
-        self.assertIn(f"{NEW_KEY} has no effect", self.cluster.log(3))
-        # The controller runs the previous release, which would store the key. So node 3 itself must refuse it.
-        self.assertIn("finalize", self.cluster.tool("configs set --broker 3 standby.max.point.age.ms=5", code=1))
 
     def upgrade(self):
         self.cluster.tool("cluster upgrade --execute")
         self.phase("upgraded", upgraded=(1, 2, 3))
-        self.assertIn("finalize", self.cluster.tool("sql", NEW_LITERAL, code=1))
 
     def roll_back(self):
         cluster = self.cluster
@@ -120,7 +112,6 @@ class Upgrade(unittest.TestCase):
     def finalize(self):
         self.cluster.tool("cluster finalize --execute")
         self.phase("finalized", upgraded=(1, 2, 3), level=LEVEL_AFTER)
-        self.cluster.sql(NEW_LITERAL)
 
     def phase(self, name, upgraded, level=LEVEL_BEFORE):
         """Adds a workload of each kind, and waits until all workloads have processed new events."""

@@ -12,7 +12,8 @@ from releases import HERE, JAVA, JDK, PORTS, ROOT, built, run
 from rig import HOME, folder, gone, say
 
 # These test the build, use classes and data that are not public, or ask a name server.
-LEFT_OUT = {"package-info", "EarlierJavaTest", "MisledTest", "WaitingRecordsTest", "StorageTest", "LiveSettingsTest"}
+LEFT_OUT = {"package-info", "EarlierJavaTest", "MisledTest", "WaitingRecordsTest", "StorageTest", "LiveSettingsTest",
+            "CountedStorageTest"}
 # Expectations that have changed on purpose, and are replaced before the compilation: messages that 0.3 has
 # reworded, and the registry's error_code (CHANGELOG.md).
 CHANGED = {
@@ -114,3 +115,7 @@ class Release04(Release03):
         # RouteSurfaceTest reads the release's routes from the working folder.
         surface = "src/test/resources/surface"
         shutil.copytree(built(cls.version) / "services/schemas/testkit" / surface, cls.scratch / surface)
+
+
+class Release05(Release04):
+    version = "0.5"
