@@ -9,12 +9,16 @@ import barnabas.replica.Partition;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ActivityScope;
+import barnabas.wire.DeleteGroupsRequest;
+import barnabas.wire.DeleteGroupsResponse;
 import barnabas.wire.DescribeActivityRequest;
 import barnabas.wire.DescribeActivityResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
 import barnabas.wire.OffsetCommitResponse;
+import barnabas.wire.OffsetFetchRequest;
+import barnabas.wire.OffsetFetchResponse;
 import barnabas.wire.Problem;
 import barnabas.wire.ProblemKind;
 import barnabas.wire.ProduceResponse;
@@ -25,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /// Simulated brokers with the topic `t`, for the tests of holds.
 abstract class HeldTopicRig {
@@ -39,6 +44,10 @@ abstract class HeldTopicRig {
   int count;
   Uuid topicId;
   long end;
+
+  static LongStream seeds() {
+    return LongStream.range(0, Integer.getInteger("barnabas.seeds", 10));
+  }
 
   void start(long seed, int brokers, Map<String, String> more) {
     Map<String, String> settings = new HashMap<>(TieredTopic.SETTINGS);
@@ -87,14 +96,8 @@ abstract class HeldTopicRig {
     var topic = plain.topics().getFirst();
     var partition = topic.partitions().getFirst().withCommittedLeaderEpoch(leaderEpoch);
     var request = plain.withTopics(List.of(topic.withPartitions(List.of(partition))));
-    Caller finder = nodes.caller(nodes.state("t", 0).leader());
-    finder.call(
-        FindCoordinatorRequest.DEFAULT.withCoordinatorKeys(List.of(group)),
-        FindCoordinatorResponse.class);
-    finder.close();
-    nodes.await("the offsets' topic", () -> nodes.image().topic("__consumer_offsets") != null);
-    retry(
-        "__consumer_offsets",
+    askCoordinator(
+        group,
         caller ->
             caller
                 .call(request, 9, OffsetCommitResponse.class)
@@ -103,6 +106,67 @@ abstract class HeldTopicRig {
                 .partitions()
                 .getFirst()
                 .errorCode());
+  }
+
+  /// The offset at which a consumer of the group would begin; -1 if `auto.offset.reset` decides.
+  long fetchOffset(String group) {
+    var request =
+        OffsetFetchRequest.DEFAULT
+            .withGroupId(group)
+            .withTopics(
+                List.of(
+                    OffsetFetchRequest.OffsetFetchRequestTopic.DEFAULT
+                        .withName("t")
+                        .withPartitionIndexes(List.of(0))));
+    long[] offset = {0};
+    askCoordinator(
+        group,
+        caller -> {
+          var response = caller.call(request, 7, OffsetFetchResponse.class);
+          if (response.errorCode() == 0) {
+            offset[0] = response.topics().getFirst().partitions().getFirst().committedOffset();
+          }
+          return response.errorCode();
+        });
+    return offset[0];
+  }
+
+  void deleteGroup(String group) {
+    askCoordinator(
+        group,
+        caller ->
+            caller
+                .call(
+                    DeleteGroupsRequest.DEFAULT.withGroupsNames(List.of(group)),
+                    DeleteGroupsResponse.class)
+                .results()
+                .getFirst()
+                .errorCode());
+  }
+
+  void askCoordinator(String group, Function<Caller, Short> request) {
+    Caller finder = nodes.caller(nodes.state("t", 0).leader());
+    finder.call(
+        FindCoordinatorRequest.DEFAULT.withCoordinatorKeys(List.of(group)),
+        FindCoordinatorResponse.class);
+    finder.close();
+    nodes.await("the offsets' topic", () -> nodes.image().topic("__consumer_offsets") != null);
+    retry("__consumer_offsets", request);
+  }
+
+  /// A worker of the queue `g`, on a single broker.
+  ShareCaller worker() {
+    var worker = new ShareCaller(nodes.caller(1), "m", topicId, 1);
+    while (worker.join("t").errorCode() != 0) {
+      nodes.world.runFor(100);
+    }
+    return worker;
+  }
+
+  /// @param multiple the disk's capacity, as a multiple of its used space
+  void limitDisk(int id, double multiple) {
+    var disk = nodes.machine(id).medium("data");
+    disk.capacity((long) (multiple * disk.usedBytes()));
   }
 
   void retry(String topic, Function<Caller, Short> request) {
@@ -137,6 +201,10 @@ abstract class HeldTopicRig {
     return IntStream.rangeClosed(1, count)
         .mapToObj(id -> nodes.poll(id, "t", 0, HeldTopicRig::removedOffset))
         .toList();
+  }
+
+  long removedByLeader() {
+    return nodes.poll(nodes.state("t", 0).leader(), "t", 0, HeldTopicRig::removedOffset);
   }
 
   static long removedOffset(Partition partition) {

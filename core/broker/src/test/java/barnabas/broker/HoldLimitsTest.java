@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.broker.measure.Lag;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.Holds;
+import barnabas.wire.ConsumerGroupHeartbeatResponse;
 import barnabas.wire.Problem;
 import barnabas.wire.ProblemKind;
 import java.util.Map;
@@ -50,12 +51,12 @@ class HoldLimitsTest extends HeldTopicRig {
     write(8);
     commit("slow", 0);
 
-    limitDisk(4);
+    limitDisk(1, 4);
     nodes.world.runFor(3 * RETENTION_MS);
     assertThat(removedOffsets()).containsExactly(0L);
     assertThat(problems()).containsExactly(ProblemKind.HOLD_LACKS_SPACE);
 
-    limitDisk(1.5);
+    limitDisk(1, 1.5);
     nodes.world.runFor(5 * RETENTION_MS);
     assertThat(removedOffsets()).containsExactly(8L);
     assertThat(problems()).containsExactly(ProblemKind.HOLD_EXCEEDED);
@@ -66,7 +67,7 @@ class HoldLimitsTest extends HeldTopicRig {
     startHeld("retention.ms=300000");
     write(8);
     commit("slow", 0);
-    limitDisk(1.5);
+    limitDisk(1, 1.5);
 
     nodes.world.runFor(270_000);
 
@@ -79,12 +80,12 @@ class HoldLimitsTest extends HeldTopicRig {
     holdObjectsWithoutUploads();
     write(4);
 
-    limitDisk(4);
+    limitDisk(1, 4);
     nodes.world.runFor(3 * RETENTION_MS);
     assertThat(removedOffsets()).containsExactly(0L);
     assertThat(problems()).containsExactly(ProblemKind.HOLD_LACKS_SPACE);
 
-    limitDisk(1.5);
+    limitDisk(1, 1.5);
     nodes.world.runFor(5 * RETENTION_MS);
     assertThat(removedOffsets()).containsExactly(8L);
   }
@@ -93,7 +94,7 @@ class HoldLimitsTest extends HeldTopicRig {
   void aNearlyFullDiskLeavesHeldObjectsThatTakeNoneOfIt() {
     holdObjectsWithoutUploads();
 
-    limitDisk(1.5);
+    limitDisk(1, 1.5);
     nodes.world.runFor(5 * RETENTION_MS);
 
     assertThat(removedOffsets()).containsExactly(0L);
@@ -112,6 +113,29 @@ class HoldLimitsTest extends HeldTopicRig {
     commit("slow", 4);
     nodes.world.runFor(70_000);
     assertThat(problems()).isEmpty();
+  }
+
+  @Test
+  void aRunningGroupThatHasMovedToAnotherTopicIsNotEndangered() {
+    start(1, 1, Map.of("offsets.retention.minutes", "60"));
+    create("retention.ms=100000");
+    nodes.createTopic("next", 1);
+    write(4);
+    commit("g", 1);
+
+    for (int i = 0; i < 20; i++) {
+      askCoordinator(
+          "g",
+          caller ->
+              caller
+                  .call(
+                      Requests.subscribe("m", "next", 1_000), ConsumerGroupHeartbeatResponse.class)
+                  .errorCode());
+      nodes.world.runFor(10_000);
+      assertThat(lags()).singleElement().matches(lag -> !lag.endangered());
+      assertThat(problems()).isEmpty();
+    }
+    assertThat(removedOffsets()).containsExactly(4L);
   }
 
   @Test
@@ -212,11 +236,5 @@ class HoldLimitsTest extends HeldTopicRig {
     nodes.world.runFor(RETENTION_MS);
     nodes.configure(ConfigResource.topic("t"), "local.retention.ms", "-2");
     nodes.configure(ConfigResource.topic("t"), "remote.log.copy.disable", "true");
-  }
-
-  /// @param multiple the disk's capacity, as a multiple of its used space
-  private void limitDisk(double multiple) {
-    var disk = nodes.machine(1).medium("data");
-    disk.capacity((long) (multiple * disk.usedBytes()));
   }
 }

@@ -6,23 +6,20 @@ import barnabas.log.readiness.Need;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.image.Holds;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.ProblemKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Retention and the removal of tombstones wait for a topic's holds.
 class HoldsTest extends HeldTopicRig {
-  static LongStream seeds() {
-    return LongStream.range(0, Integer.getInteger("barnabas.seeds", 10));
-  }
-
   /// The kind of topic goes round; the rest is drawn.
   @ParameterizedTest
   @MethodSource("seeds")
@@ -84,19 +81,108 @@ class HoldsTest extends HeldTopicRig {
   void aQueueHoldsTheRecordsThatItHasNotFinished() {
     start(1, 1, Map.of());
     create(BY_TIME + " retention.holds=g");
-    nodes.configure(ConfigResource.group("g"), "share.auto.offset.reset", "earliest");
     write(3);
     nodes.world.runFor(3 * RETENTION_MS);
-    var worker = new ShareCaller(nodes.caller(1), "m", topicId, 1);
-    while (worker.join("t").errorCode() != 0) {
-      nodes.world.runFor(100);
-    }
+    ShareCaller worker = worker();
 
     assertThat(worker.fetch(1, 10_000)).containsExactly("0x1");
     worker.must(ShareCaller.ACCEPT, 0, 0);
     nodes.world.runFor(3 * RETENTION_MS);
 
     assertThat(removedOffsets()).containsExactly(1L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = 1)
+  void aQueueHoldsItsTopicWithoutAConfigUntilItIsDeleted(long seed) {
+    start(seed, 1, Map.of());
+    create(BY_TIME);
+    ShareCaller worker = worker();
+    worker.fetch(1, 1_000);
+    write(3);
+    assertThat(worker.fetch(1, 10_000)).containsExactly("0x1");
+    worker.must(ShareCaller.ACCEPT, 0, 0);
+    worker.leave();
+
+    restart(1, 0);
+    nodes.world.runFor(3 * RETENTION_MS);
+    assertThat(removedOffsets()).containsExactly(1L);
+    assertThat(nodes.image().configs(ConfigResource.topic("t")))
+        .containsOnlyKeys("segment.ms", "retention.ms");
+
+    deleteGroup("g");
+    nodes.world.runFor(RETENTION_MS);
+    assertThat(removedOffsets()).containsExactly(3L);
+    assertThat(Holds.of(nodes.image(), "t")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aHoldWithoutAnOffsetBeginsAtTheOldestRecord(long seed) {
+    var random = new Random(seed * 7_919);
+    start(seed, random.nextBoolean() ? 3 : 1, Map.of());
+    create(random.nextBoolean() ? BY_TIME : BY_TIME + " " + TIERED);
+    write(1 + random.nextInt(3));
+    nodes.world.runFor(2 * RETENTION_MS);
+    long oldest = end;
+    nodes.configure(ConfigResource.topic("t"), Holds.GROUPS, "slow");
+    write(2);
+    nodes.world.runFor(2 * RETENTION_MS);
+
+    assertThat(fetchOffset("slow")).isEqualTo(oldest);
+    assertThat(fetchOffset("other")).isEqualTo(-1);
+  }
+
+  /// Many applications commit the last record's offset plus 1, and repeat that commit.
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void markersAndAbortedRecordsAreNotHeldAndTheGroupGoesOnAfterThem(long seed) {
+    var random = new Random(seed * 7_919);
+    start(seed, random.nextBoolean() ? 3 : 1, Map.of());
+    create(
+        (random.nextBoolean() ? BY_TIME : BY_TIME + " " + TIERED)
+            + " retention.holds=slow retention.hold.max.ms=100000");
+    var producer = new TransactionalCaller(nodes, "p", true);
+    producer.topic = "t";
+    nodes.await("a producer id", () -> producer.init() == ErrorCode.NONE);
+    int transactions = 1 + random.nextInt(3);
+    for (int i = 0; i < transactions; i++) {
+      assertThat(producer.send(0, 0)).isEqualTo(ErrorCode.NONE);
+      assertThat(producer.end(i == 0)).isEqualTo(ErrorCode.NONE);
+      nodes.world.runFor(random.nextInt(1_000));
+    }
+    commit("slow", 1);
+
+    nodes.world.runFor(3 * RETENTION_MS);
+    assertThat(removedOffsets()).containsOnly(2L * transactions);
+
+    restart(1 + random.nextInt(count), random.nextInt(3));
+    commit("slow", 1);
+    write(1);
+    nodes.world.runFor(RETENTION_MS);
+    assertThat(fetchOffset("slow")).isEqualTo(2L * transactions);
+    assertThat(IntStream.rangeClosed(1, count).mapToObj(this::problems)).allMatch(List::isEmpty);
+  }
+
+  @Test
+  void aQueueHoldsNoAbortedRecords() {
+    start(1, 1, Map.of());
+    create(BY_TIME);
+    ShareCaller worker = worker();
+    worker.fetch(1, 1_000);
+    worker.leave();
+    var producer = new TransactionalCaller(nodes, "p", true);
+    producer.topic = "t";
+    nodes.await("a producer id", () -> producer.init() == ErrorCode.NONE);
+    producer.send(0, 0);
+    producer.end(false);
+    write(1);
+
+    nodes.world.runFor(3 * RETENTION_MS);
+
+    assertThat(removedOffsets()).allMatch(offset -> offset <= 2);
+    assertThat(nodes.<Long>poll(1, "t", 0, each -> each.hold().offset())).isEqualTo(2);
+    assertThat(problems()).isEmpty();
   }
 
   @Test
@@ -188,7 +274,7 @@ class HoldsTest extends HeldTopicRig {
   }
 
   @Test
-  void onlyANewTableHoldsByDefault() {
+  void aTableHoldsByDefaultWithoutAStoredConfig() {
     start(1, 1, Map.of());
     nodes.createTopic("made", 1, Holds.TABLE, "true");
     nodes.createTopic("refusing", 1, Holds.TABLE, "true", Holds.OF_TABLE, "false");
@@ -199,6 +285,9 @@ class HoldsTest extends HeldTopicRig {
     assertThat(Holds.of(nodes.image(), "made")).containsExactly("_barnabas_tables_made");
     assertThat(Holds.of(nodes.image(), "altered")).containsExactly("_barnabas_tables_altered");
     assertThat(Holds.of(nodes.image(), "refusing")).isEmpty();
+    assertThat(nodes.image().configs(ConfigResource.topic("made"))).containsOnlyKeys(Holds.TABLE);
+    assertThat(nodes.image().configs(ConfigResource.topic("altered")))
+        .containsOnlyKeys(Holds.TABLE);
     nodes.configure(ConfigResource.topic("made"), Holds.TABLE, "false");
     assertThat(Holds.of(nodes.image(), "made")).isEmpty();
   }

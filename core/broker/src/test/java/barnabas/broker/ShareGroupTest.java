@@ -267,8 +267,9 @@ class ShareGroupTest extends ShareFixture {
   }
 
   @Test
-  void aScheduledRecordIsReportedBeforeRetentionDeletesIt() {
-    node.configure("jobs", "retention.ms", "3600000");
+  void aScheduledRecordIsReportedBeforeItsHoldGivesWay() {
+    node.configure("jobs", "retention.ms", "600000");
+    node.configure("jobs", "retention.hold.max.ms", "3000000");
     node.configure("jobs", "segment.ms", "60000");
     long nowMs = node.machine.wallMs();
     produce(

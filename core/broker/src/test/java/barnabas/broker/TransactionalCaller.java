@@ -34,6 +34,7 @@ public final class TransactionalCaller {
   public short epoch = -1;
   int timeoutMs = 60_000;
   String group = "g";
+  String topic = "flights";
   private final boolean raisesEpoch;
 
   /// A connection to the leader of a partition.
@@ -54,7 +55,7 @@ public final class TransactionalCaller {
     this.id = id;
     this.raisesEpoch = raisesEpoch;
     caller = nodes.caller(1);
-    leaders = (topic, partition) -> nodes.caller(nodes.state(topic, partition).leader());
+    leaders = (name, partition) -> nodes.caller(nodes.state(name, partition).leader());
     find(0, "g");
     find(1, id);
     nodes.world.runFor(100);
@@ -90,7 +91,7 @@ public final class TransactionalCaller {
               id,
               producerId,
               epoch,
-              List.of(new AddPartitionsToTxnTopic("flights", List.of(partition), List.of())),
+              List.of(new AddPartitionsToTxnTopic(topic, List.of(partition), List.of())),
               List.of()),
           3,
           AddPartitionsToTxnResponse.class);
@@ -104,12 +105,12 @@ public final class TransactionalCaller {
             .producer(producerId, epoch, sequence)
             .transactional()
             .append(SimNode.WALL_START_MS, null, ByteBuffer.allocate(1));
-    return OneNode.produce("flights", partition, batch.build().bytes()).withTransactionalId(id);
+    return OneNode.produce(topic, partition, batch.build().bytes()).withTransactionalId(id);
   }
 
   ErrorCode produce(ProduceRequest request) {
     Caller leader =
-        leaders.apply("flights", request.topicData().getFirst().partitionData().getFirst().index());
+        leaders.apply(topic, request.topicData().getFirst().partitionData().getFirst().index());
     return ErrorCode.of(
         OneNode.only(leader.call(request, raisesEpoch ? 12 : 9, ProduceResponse.class))
             .errorCode());
@@ -125,9 +126,9 @@ public final class TransactionalCaller {
           new AddOffsetsToTxnRequest(id, producerId, epoch, group, List.of()),
           AddOffsetsToTxnResponse.class);
     }
-    var topic =
+    var offsets =
         TxnOffsetCommitRequestTopic.DEFAULT
-            .withName("flights")
+            .withName(topic)
             .withPartitions(
                 List.of(TxnOffsetCommitRequestPartition.DEFAULT.withCommittedOffset(offset)));
     var answer =
@@ -142,7 +143,7 @@ public final class TransactionalCaller {
                     generation,
                     member,
                     null,
-                    List.of(topic),
+                    List.of(offsets),
                     List.of()),
                 raisesEpoch ? 5 : 3,
                 TxnOffsetCommitResponse.class);

@@ -24,6 +24,10 @@ import barnabas.coordinator.engine.Decision;
 import barnabas.coordinator.engine.Engine;
 import barnabas.coordinator.engine.EventLog;
 import barnabas.coordinator.engine.ProducerIdentity;
+import barnabas.coordinator.hold.FirstOffsets;
+import barnabas.coordinator.hold.HeldOffsets;
+import barnabas.coordinator.hold.HoldLink;
+import barnabas.coordinator.hold.SkipUnreadable;
 import barnabas.coordinator.membership.ClientIdentity;
 import barnabas.coordinator.membership.CoordinatorContext;
 import barnabas.coordinator.membership.GroupSettings;
@@ -63,7 +67,6 @@ import barnabas.wire.OffsetFetchResponse.OffsetFetchResponseGroup;
 import barnabas.wire.Refusal;
 import barnabas.wire.SyncGroupRequest;
 import barnabas.wire.SyncGroupResponse;
-import barnabas.wire.Uuid;
 import barnabas.world.Loop;
 import barnabas.world.Randomness;
 import java.util.List;
@@ -118,6 +121,8 @@ public final class GroupCoordinator implements Coordinator {
   private final OffsetFetch offsetFetch;
   private final GroupDeletion deletion;
   private final OffsetExpiry expiry;
+  private final HeldOffsets held;
+  private final FirstOffsets firstOffsets;
 
   /// The error for all requests; null while the coordinator is open.
   private @Nullable ErrorCode closed = ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
@@ -133,6 +138,7 @@ public final class GroupCoordinator implements Coordinator {
       GroupMemory memory,
       TrustedClock clock,
       TopicCatalogue topics,
+      HoldLink holdLink,
       EventLog<GroupEvent> log) {
     this.log = log;
     engine = new Engine<>(new StoredGroups(memory), log, HELD_MAX);
@@ -164,7 +170,9 @@ public final class GroupCoordinator implements Coordinator {
     classicMembers = new ClassicMembers(context, consumerGroups, pending);
 
     shareMembers = new ShareMembers(context, classicGroups::exists);
-    shareStates = new ShareStates(context, shareMembers);
+    held = new HeldOffsets(context, holdLink);
+    firstOffsets = new FirstOffsets(topics, holdLink);
+    shareStates = new ShareStates(context, shareMembers, held);
     streamsSessions = new StreamsSessions(context);
     streams = new StreamsHeartbeats(context, streamsSessions, classicGroups);
     groups = new GroupDirectory(context, classicGroups, targets);
@@ -208,6 +216,7 @@ public final class GroupCoordinator implements Coordinator {
     shareMembers.revive(graceMs);
     streamsSessions.revive(graceMs);
     shareStates.removeDeletedTopics();
+    held.queuesChanged();
     int count = context.stored().groupIds().size();
     if (count > 0) {
       LOG.info(
@@ -283,6 +292,7 @@ public final class GroupCoordinator implements Coordinator {
     shareMembers.drop();
     streamsSessions.drop();
     pending.clear();
+    held.drop();
     engine.lost(refusal);
     for (LiveGroup group : dropped) {
       List.copyOf(group.members()).forEach(member -> rebalances.answer(member, code));
@@ -367,7 +377,11 @@ public final class GroupCoordinator implements Coordinator {
       @Nullable ProducerIdentity producer,
       Consumer<OffsetCommitResponse> answer) {
     if (admits(answer, code -> OffsetCommit.refused(request, code))) {
-      offsetCommit.commit(request, version, producer, answer);
+      offsetCommit.commit(
+          request,
+          version,
+          producer,
+          held.afterCommit(request, answer, code -> OffsetCommit.refused(request, code)));
     }
   }
 
@@ -378,7 +392,7 @@ public final class GroupCoordinator implements Coordinator {
   public void fetchOffsets(
       OffsetFetchRequestGroup request, boolean stable, Consumer<OffsetFetchResponseGroup> answer) {
     if (admits(answer, code -> OffsetFetch.refused(request, code))) {
-      offsetFetch.fetch(request, stable, answer);
+      offsetFetch.fetch(request, stable, given -> firstOffsets.complete(given, answer));
     }
   }
 
@@ -448,18 +462,13 @@ public final class GroupCoordinator implements Coordinator {
     return isOpen() ? GroupSnapshot.of(context, groups, classicGroups) : List.of();
   }
 
-  /// A group's offset in each partition of a topic, or -1, once those offsets are committed.
-  public void offsets(
-      String groupId,
-      Uuid topicId,
-      Consumer<GroupSnapshot.TopicOffsets> answer,
-      Consumer<ErrorCode> refused) {
-    if (context.topics().withId(topicId) instanceof TopicCatalogue.TopicInfo topic) {
-      context.submit(
-          _ -> Decision.answer(GroupSnapshot.offsets(context, groupId, topic)), answer, refused);
-    } else {
-      refused.accept(ErrorCode.UNKNOWN_TOPIC_ID);
-    }
+  public HeldOffsets heldOffsets() {
+    return held;
+  }
+
+  /// A failure is left to the next poll of the group's lag.
+  public void skip(SkipUnreadable command, Consumer<Boolean> answer) {
+    context.submit(command, answer, _ -> answer.accept(false));
   }
 
   public void storedIds(Consumer<List<String>> answer, Consumer<ErrorCode> refused) {
@@ -476,9 +485,9 @@ public final class GroupCoordinator implements Coordinator {
   public void deleteGroup(String groupId, Consumer<ErrorCode> answer) {
     if (admits(answer, code -> code)) {
       if (groups.isShare(groupId)) {
-        shareStates.deleteGroup(groupId, answer);
+        shareStates.deleteGroup(groupId, held.afterChange(groupId, answer, code -> code));
       } else {
-        deletion.group(groupId, answer);
+        deletion.group(groupId, held.afterChange(groupId, answer, code -> code));
       }
     }
   }
@@ -486,7 +495,8 @@ public final class GroupCoordinator implements Coordinator {
   /// Removes offsets of a group.
   public void deleteOffsets(OffsetDeleteRequest request, Consumer<OffsetDeleteResponse> answer) {
     if (admits(answer, GroupDeletion::refused)) {
-      deletion.offsets(request, answer);
+      deletion.offsets(
+          request, held.afterChange(request.groupId(), answer, GroupDeletion::refused));
     }
   }
 

@@ -95,7 +95,8 @@ public final class GroupRecordCodec implements RecordCodec<GroupEvent> {
             read.metadata(),
             read.commitTimestamp(),
             read.expireTimestamp(),
-            read.topicId());
+            read.topicId(),
+            read.skipped());
     return new GroupEvent.OffsetStored(key.group(), key.topic(), key.partition(), offset);
   }
 
@@ -157,7 +158,8 @@ public final class GroupRecordCodec implements RecordCodec<GroupEvent> {
         .withMetadata(offset.metadata())
         .withCommitTimestamp(offset.committedMs())
         .withExpireTimestamp(offset.expiresMs())
-        .withTopicId(offset.topicId());
+        .withTopicId(offset.topicId())
+        .withSkipped(offset.skipped());
   }
 
   private static GroupMetadataValue value(ClassicGroup group) {

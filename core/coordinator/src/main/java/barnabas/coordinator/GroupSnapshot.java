@@ -6,14 +6,12 @@ import barnabas.coordinator.classic.LiveGroup;
 import barnabas.coordinator.membership.CoordinatorContext;
 import barnabas.coordinator.schema.ShareProgress;
 import barnabas.coordinator.share.ShareStates;
-import barnabas.coordinator.state.CommittedOffset;
 import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.ShareGroup;
 import barnabas.coordinator.state.StoredOffsets;
 import barnabas.coordinator.state.StreamsGroup;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,17 +25,20 @@ import org.jspecify.annotations.Nullable;
 ///   target assignment epoch
 /// @param positions its committed offsets
 /// @param omitted the number of further offsets, if it is [#condensed]
+/// @param leftTopics the topics in which it has offsets, but to which its members no longer
+///   subscribe
 public record GroupSnapshot(
     String groupId,
     String state,
     int members,
     int rebalances,
     List<Position> positions,
-    int omitted) {
+    int omitted,
+    Set<String> leftTopics) {
 
   public GroupSnapshot(
       String groupId, String state, int members, int rebalances, List<Position> positions) {
-    this(groupId, state, members, rebalances, positions, 0);
+    this(groupId, state, members, rebalances, positions, 0, Set.of());
   }
 
   public boolean isQueue() {
@@ -54,7 +55,13 @@ public record GroupSnapshot(
       }
     }
     return new GroupSnapshot(
-        groupId, state, members, rebalances, kept, omitted + positions.size() - kept.size());
+        groupId,
+        state,
+        members,
+        rebalances,
+        kept,
+        omitted + positions.size() - kept.size(),
+        leftTopics);
   }
 
   /// A committed offset.
@@ -89,54 +96,24 @@ public record GroupSnapshot(
         members += streams.members().size();
         rebalances += streams.value().targetEpoch();
       }
+      StoredOffsets offsets = context.stored().offsets(groupId);
+      Set<String> left = new HashSet<>();
+      if (members > 0 && groups.hasKnownSubscriptions(groupId)) {
+        offsets.topics().stream()
+            .filter(groups.subscribedTopics(groupId).negate())
+            .forEach(left::add);
+      }
       surveys.add(
           new GroupSnapshot(
               groupId,
               groups.state(groupId).kafkaName,
               members,
               rebalances,
-              positions(context.stored().offsets(groupId))));
+              positions(offsets),
+              0,
+              Set.copyOf(left)));
     }
     return surveys;
-  }
-
-  /// A group's offset in each partition of a topic, and the leader epoch that was committed with
-  /// it. Both are -1 where the group has none.
-  public record TopicOffsets(List<Long> offsets, List<Integer> leaderEpochs) {}
-
-  static TopicOffsets offsets(CoordinatorContext context, String groupId, TopicInfo topic) {
-    List<Long> offsets = new ArrayList<>(Collections.nCopies(topic.partitions(), -1L));
-    List<Integer> epochs = new ArrayList<>(Collections.nCopies(topic.partitions(), -1));
-    StoredOffsets stored = context.stored().offsets(groupId);
-    List<Position> positions =
-        context.stored().share(groupId) instanceof ShareGroup share
-            ? of(context, groupId, share).positions()
-            : positions(stored, topic.name()).toList();
-    for (Position each : positions) {
-      if (each.topic.equals(topic.name())
-          && (each.topicId.isZero() || each.topicId.equals(topic.id()))
-          && each.partition < offsets.size()) {
-        offsets.set(each.partition, each.offset);
-        if (each.queue != null) {
-          epochs.set(each.partition, epochBefore(each.queue));
-        } else if (stored.offset(each.topic, each.partition) instanceof CommittedOffset commit) {
-          epochs.set(each.partition, commit.leaderEpoch());
-        }
-      }
-    }
-    return new TopicOffsets(offsets, epochs);
-  }
-
-  /// The leader epoch of the record before a queue's start offset, or the earliest one that the
-  /// queue has stored; -1 if it has none.
-  private static int epochBefore(ShareProgress queue) {
-    int epoch = CommittedOffset.UNKNOWN_EPOCH;
-    for (ShareProgress.ShareEpoch each : queue.epochs()) {
-      if (epoch < 0 || each.startOffset() < queue.startOffset()) {
-        epoch = each.epoch();
-      }
-    }
-    return epoch;
   }
 
   private static GroupSnapshot of(CoordinatorContext context, String groupId, ShareGroup group) {

@@ -10,6 +10,7 @@ import barnabas.coordinator.state.ConsumerGroup;
 import barnabas.coordinator.state.ConsumerGroupMember;
 import barnabas.coordinator.state.GroupEvent;
 import barnabas.coordinator.state.GroupIds;
+import barnabas.coordinator.state.StoredOffsets;
 import barnabas.coordinator.state.StoredSize;
 import barnabas.coordinator.state.StreamsGroup;
 import barnabas.wire.ErrorCode;
@@ -37,6 +38,9 @@ public final class OffsetCommit {
   /// The maximum size of an offset in a batch, without its strings: 12 bytes of the record's own,
   /// 10 of the key, 42 of the value with the topic's id, and some for long metadata.
   private static final int FIXED_BYTES = 68;
+
+  /// The tag of an offset that the broker has moved on.
+  private static final int SKIPPED_BYTES = 7;
 
   private final CoordinatorContext context;
   private final ClassicGroups classicGroups;
@@ -163,6 +167,7 @@ public final class OffsetCommit {
 
   private List<GroupEvent.OffsetStored> accepted(OffsetCommitRequest request) {
     long nowMs = context.loop().wallMs();
+    StoredOffsets before = context.stored().offsets(request.groupId());
     List<GroupEvent.OffsetStored> accepted = new ArrayList<>();
     for (OffsetCommitRequestTopic topic : request.topics()) {
       for (OffsetCommitRequestPartition partition : topic.partitions()) {
@@ -172,7 +177,8 @@ public final class OffsetCommit {
                   request.groupId(),
                   topic.name(),
                   partition.partitionIndex(),
-                  committed(partition, topic.topicId(), nowMs, request.retentionTimeMs())));
+                  committed(partition, topic.topicId(), nowMs, request.retentionTimeMs())
+                      .after(before.offset(topic.name(), partition.partitionIndex()))));
         }
       }
     }
@@ -218,7 +224,7 @@ public final class OffsetCommit {
     for (GroupEvent.OffsetStored each : offsets) {
       int chars =
           each.groupId().length() + each.topic().length() + each.offset().metadata().length();
-      bytes += FIXED_BYTES + chars;
+      bytes += FIXED_BYTES + chars + (each.offset().skipped() > 0 ? SKIPPED_BYTES : 0);
     }
     return bytes;
   }

@@ -45,7 +45,13 @@ class LargeCommitTest {
     List<Long> found = new ArrayList<>();
 
     long before = threads.getCurrentThreadAllocatedBytes();
-    coordinator.offsets("billing", id, answer -> found.addAll(answer.offsets()), _ -> {});
+    coordinator
+        .heldOffsets()
+        .release(
+            "billing",
+            id,
+            answer -> found.addAll(answer.stream().map(each -> each.offset()).toList()),
+            _ -> {});
     long bytes = threads.getCurrentThreadAllocatedBytes() - before;
 
     assertThat(found).hasSize(2_000).containsOnly(0L);

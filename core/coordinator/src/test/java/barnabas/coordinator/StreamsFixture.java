@@ -68,6 +68,7 @@ final class StreamsFixture {
             memory,
             new TrustedClock(loop.wallMs(), loop.nanos()),
             topics,
+            new FakeTopics(),
             log);
     log.coordinator = coordinator;
     coordinator.load(_ -> {});

@@ -1,5 +1,6 @@
 package barnabas.coordinator;
 
+import barnabas.coordinator.assignment.FakeTopics;
 import barnabas.coordinator.assignment.TopicCatalogue;
 import barnabas.coordinator.membership.ConsumerGroupSettings;
 import barnabas.coordinator.membership.GroupSettings;
@@ -21,6 +22,7 @@ final class TestCoordinators {
         new GroupMemory(1 << 24, 1 << 24),
         new TrustedClock(loop.wallMs(), loop.nanos()),
         topics,
+        new FakeTopics(),
         log);
   }
 

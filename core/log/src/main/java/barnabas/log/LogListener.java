@@ -28,6 +28,13 @@ public interface LogListener {
     return Hold.NONE;
   }
 
+  /// Retention or compaction has consulted [#hold], and begins a removal that can't be stopped.
+  ///
+  /// @return to be run once the removal shows in the log's offsets, or has failed
+  default Runnable beginRemoval() {
+    return () -> {};
+  }
+
   /// Whether the log may be unloaded now or, for a new one, begin so.
   default boolean mayUnload() {
     return true;

@@ -1,6 +1,7 @@
 package barnabas.log;
 
 import barnabas.log.file.PurgedFile;
+import barnabas.log.retention.Hold;
 import barnabas.log.retention.LogRemoval;
 import barnabas.world.Outcome;
 import barnabas.world.ResourceExhaustion;
@@ -113,8 +114,7 @@ final class LogMaintenance {
     committedOffset = Math.min(highWatermark, state.offsets().safe());
     stableOffset = state.producers().stableOffset(committedOffset);
     state.producers().expire(environment.loop().nanos(), state.settings().producerExpirationMs());
-    if (environment.loop().nanos() - nextCheckNanos >= 0
-        || (canFreeSpace() && Retention.isNearlyFull(environment.disk()))) {
+    if (environment.loop().nanos() - nextCheckNanos >= 0 || mustFreeSpace()) {
       retain();
     }
     if (waitsTooLong(segments.active()) && canRoll()) {
@@ -125,9 +125,12 @@ final class LogMaintenance {
   }
 
   /// Whether the log may have records that a nearly full disk deletes: uploaded or held ones.
-  private boolean canFreeSpace() {
-    return state.listener().uploadedOffset() > state.offsets().start()
-        || state.listener().hold().covers(state.offsets().end());
+  private boolean mustFreeSpace() {
+    Hold hold = state.listener().hold();
+    return hold.lacksSpace()
+        || ((state.listener().uploadedOffset() > state.offsets().start()
+                || hold.covers(state.offsets().end()))
+            && Retention.isNearlyFull(environment.disk()));
   }
 
   private boolean canRoll() {
@@ -174,8 +177,15 @@ final class LogMaintenance {
     warnOfFuture(segments.first(), retention.nowMs());
     LogRemoval removal = retention.removal(segments.list(), state.offsets().start());
     if (removal != null) {
+      Runnable ended = state.listener().beginRemoval();
       changes.moveStart(
-          removal.toOffset(), Outcome.of(_ -> state.listener().removed(removal), _ -> {}));
+          removal.toOffset(),
+          Outcome.of(
+              _ -> {
+                state.listener().removed(removal);
+                ended.run();
+              },
+              _ -> ended.run()));
     } else if (segments.count() > 1 && isTrimmed(segments.first())) {
       changes.storeProducers();
     }

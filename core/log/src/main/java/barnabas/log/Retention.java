@@ -43,9 +43,8 @@ record Retention(
     long uploaded = listener.uploadedOffset();
     long keptBytes = laterBytes - laterBytes / 4;
     if (uploaded < 0) {
-      Hold hold = holdOnDisk(listener.hold(), environment.disk(), keptBytes);
-      return new Retention(
-          settings, nowMs, highWatermark, false, !hold.equals(listener.hold()), hold);
+      Hold hold = listener.hold().onDisk(keptBytes);
+      return new Retention(settings, nowMs, highWatermark, false, hold.lacksSpace(), hold);
     }
     boolean lacksSpace =
         isNearlyFull(environment.disk())
@@ -57,11 +56,6 @@ record Retention(
         true,
         lacksSpace,
         Hold.NONE);
-  }
-
-  /// A hold never fills a disk: on a nearly full one, it keeps at most `keptBytes`.
-  static Hold holdOnDisk(Hold hold, Disk disk, long keptBytes) {
-    return hold.covers(Long.MAX_VALUE) && isNearlyFull(disk) ? hold.within(keptBytes) : hold;
   }
 
   static boolean isNearlyFull(Disk disk) {
@@ -165,7 +159,7 @@ record Retention(
       return "";
     }
     return lacksSpace
-        ? ", despite a hold, since the disk is nearly full,"
+        ? ", despite a hold, since the disks are nearly full,"
         : ", beyond the limits of a hold,";
   }
 

@@ -140,8 +140,12 @@ public final class SegmentedLog extends LogContent {
 
   /// The hold on the log's tombstones.
   public Hold tombstoneHold() {
-    return Retention.holdOnDisk(state().listener().hold(), environment().disk(), 0)
-        .ofSize(sizeBytes());
+    return state().listener().hold().onDisk(0).ofSize(sizeBytes()).purgedBefore(purgedOffset());
+  }
+
+  /// See [LogListener#beginRemoval].
+  public Runnable beginRemoval() {
+    return state().listener().beginRemoval();
   }
 
   /// Durably allows the segments that start before an offset to be rewritten; see

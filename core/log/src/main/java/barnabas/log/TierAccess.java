@@ -4,7 +4,6 @@ import barnabas.log.file.BlockTable;
 import barnabas.log.file.ReadPlan;
 import barnabas.log.producer.AbortedTransaction;
 import barnabas.log.readiness.Need;
-import barnabas.log.retention.Hold;
 import barnabas.log.retention.SegmentRetentionInfo;
 import barnabas.world.Disk;
 import java.util.List;
@@ -88,13 +87,8 @@ public record TierAccess(PartitionLog log) {
         : null;
   }
 
-  /// The hold on records that only this disk can store: none while the disk is nearly full.
-  public Hold holdOnDisk(Hold hold) {
-    return Retention.holdOnDisk(hold, log.residency().environment().disk(), 0);
-  }
-
   /// The free space that is left until the disk is nearly full, as a multiple of the free space at
-  /// which it is. Below 0, holds give way.
+  /// which it is. Below 0, the replica lacks space for a hold.
   public double spaceMargin() {
     Disk.Space space = log.residency().environment().disk().space();
     long least = Retention.freeBytesMin(space);

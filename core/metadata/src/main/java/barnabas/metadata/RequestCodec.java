@@ -30,6 +30,7 @@ import barnabas.metadata.command.ResignFromIsr;
 import barnabas.metadata.command.ReturnLeaders;
 import barnabas.metadata.command.SetLastGroups;
 import barnabas.metadata.command.SetOwnership;
+import barnabas.metadata.command.SetQueueHolds;
 import barnabas.metadata.command.SetStandbyState;
 import barnabas.metadata.command.SetTokenExpiry;
 import barnabas.metadata.command.SettlePartitions;
@@ -96,7 +97,8 @@ final class RequestCodec {
           TakeOverStores.class,
           ResignFromIsr.InFavourOf.class,
           AlterRemoteLogs.TrimToReplicas.class,
-          SetStandbyState.class);
+          SetStandbyState.class,
+          SetQueueHolds.class);
 
   private RequestCodec() {}
 

@@ -9,11 +9,12 @@ import barnabas.log.retention.Hold;
 import barnabas.record.RecordBatch;
 import barnabas.replica.common.Tiers;
 import barnabas.replica.follower.Follower;
+import barnabas.replica.leader.Followers;
 import barnabas.replica.leader.Leader;
 import barnabas.replica.model.AppendRequest;
 import barnabas.replica.model.DeletedRecords;
 import barnabas.replica.model.EpochEndAnswer;
-import barnabas.replica.model.HoldPosition;
+import barnabas.replica.model.HoldState;
 import barnabas.replica.model.ImportAnswer;
 import barnabas.replica.model.ImportRequest;
 import barnabas.replica.model.KnownProducers;
@@ -65,22 +66,22 @@ public final class Partition {
     return replica.counts();
   }
 
-  /// The records that the topic's holds keep.
+  /// The records that the topic's holds keep, as far as this replica knows their positions.
   public Hold hold() {
-    return replica.hold();
+    return holds() instanceof HoldState state ? state.hold() : Hold.NONE;
   }
 
-  /// Releases the records before an offset from the hold, in any role.
-  ///
-  /// @param groups those that have all read up to the offset. The call is ignored if the topic has
-  ///   other holds by now
-  public void holdFrom(List<String> groups, long offset) {
-    replica.holdFrom(groups, offset);
+  /// Null if the topic has had no holds since this replica was opened.
+  public @Nullable HoldState holds() {
+    return replica.holds();
   }
 
-  /// It is kept until the topic's list of holds changes.
-  public HoldPosition holdPosition(String group) {
-    return replica.holdPosition(group);
+  /// Acts on a poll of the holds: reviews the disks' space, and the followers' log start offsets.
+  public void holdsPolled() {
+    replica.reviewSpace();
+    if (replica.followers() instanceof Followers followers) {
+      followers.reviewIsr();
+    }
   }
 
   /// Whether the partition is offline because of its log or disk.

@@ -1,6 +1,7 @@
 package barnabas.replica;
 
 import barnabas.log.PartitionLog;
+import barnabas.log.TierAccess;
 import barnabas.log.file.Damage;
 import barnabas.log.readiness.Need;
 import barnabas.log.retention.Hold;
@@ -16,7 +17,7 @@ import barnabas.replica.leader.Leader;
 import barnabas.replica.leader.RefusedProducers;
 import barnabas.replica.model.AppendAnswer;
 import barnabas.replica.model.AppendRequest;
-import barnabas.replica.model.HoldPosition;
+import barnabas.replica.model.HoldState;
 import barnabas.replica.model.Leadership;
 import barnabas.replica.model.PartitionCounts;
 import barnabas.replica.model.PartitionListener;
@@ -26,9 +27,7 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import barnabas.world.Invariant;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,8 +53,10 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
   private List<PartitionListener> listeners = List.of();
   private PartitionSettings settings;
   private Leadership leadership;
-  private Hold hold;
-  private @Nullable Map<String, HoldPosition> holdPositions;
+
+  /// Null until the topic has holds.
+  private @Nullable HoldState holds;
+
   private Role role;
   private @Nullable PartitionLog log;
   private @Nullable ReplicaHealth health;
@@ -79,8 +80,8 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
     this.context = context;
     this.settings = settings;
     this.leadership = leadership;
-    this.hold = settings.holds().everything();
     this.role = firstRole();
+    configureHolds();
   }
 
   @Override
@@ -110,21 +111,44 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
 
   @Override
   public Hold hold() {
-    return hold;
-  }
-
-  HoldPosition holdPosition(String group) {
-    if (holdPositions == null) {
-      holdPositions = new HashMap<>();
+    if (holds == null || settings.holds().groups().isEmpty()) {
+      return Hold.NONE;
     }
-    return holdPositions.computeIfAbsent(group, _ -> new HoldPosition());
+    return obeysLeader() ? Hold.UNLIMITED : holds.hold();
   }
 
-  /// See [Partition#holdFrom].
-  void holdFrom(List<String> groups, long offset) {
-    Invariant.check(offset >= 0, "a hold must begin at an offset", id);
-    if (groups.equals(settings.holds().groups())) {
-      hold = hold.from(offset);
+  /// Any other replica removes held records only after its leader has. So the limits of a hold, and
+  /// a full disk, can't leave the replicas with different records.
+  private boolean obeysLeader() {
+    return !(role instanceof Role.Leading);
+  }
+
+  @Override
+  public @Nullable HoldState holds() {
+    return holds;
+  }
+
+  private void configureHolds() {
+    long nowNanos = context.leaders().loop().nanos();
+    if (holds != null) {
+      holds.configure(settings.holds(), nowNanos);
+    } else if (!settings.holds().groups().isEmpty()) {
+      holds = new HoldState(settings.holds(), nowNanos);
+    }
+  }
+
+  /// Tells the leader whether this replica's disk is nearly full. The leader lets the holds give
+  /// way if so many disks are that the partition would soon refuse writes.
+  void reviewSpace() {
+    if (holds == null || log == null) {
+      return;
+    }
+    boolean lacks = new TierAccess(log).spaceMargin() < 0;
+    if (role() instanceof Role.Following(Follower follower)) {
+      follower.lackSpace(lacks);
+    } else if (role instanceof Role.Leading(Leader leader)) {
+      holds.lackSpace(
+          leader.followers() instanceof Followers followers ? followers.lackSpace(lacks) : lacks);
     }
   }
 
@@ -211,13 +235,8 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
   void changed(PartitionSettings changedSettings, Leadership next) {
     Leadership before = leadership;
     before.requireSuccessor(next, context.brokerId(), id);
-    if (!changedSettings.holds().equals(settings.holds())) {
-      hold = changedSettings.holds().everything();
-    }
-    if (!changedSettings.holds().groups().equals(settings.holds().groups())) {
-      holdPositions = null;
-    }
     settings = changedSettings;
+    configureHolds();
     leadership = next;
     repair();
     if (next.leaderEpoch() > before.leaderEpoch() && !(role() instanceof Role.Offline)) {
@@ -405,6 +424,7 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
   @Override
   public void sweep() {
     if (log != null) {
+      reviewSpace();
       log.sweep(log.committedHint(), fullyReplicatedOffset());
       repair();
     }
@@ -460,6 +480,10 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
       // Another leader may have accepted the batches that were rejected here.
       refused.clear();
     }
+    if (holds != null) {
+      // Only a leader is told of a group that has moved back.
+      holds.revoke(context.leaders().loop().nanos());
+    }
     var leader = new Leader(this, open, context.leaders(), refused, this::parked, this::committed);
     boolean carries = leader.takeOver(opening.carried());
     role = new Role.Leading(leader);
@@ -510,6 +534,10 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
       case Role.Opening opening -> opening.end();
       case Role.Following(Follower follower) -> follower.stop();
       case Role.Elsewhere _, Role.Offline _ -> {}
+    }
+    if (holds != null) {
+      holds.lackSpace(false);
+      holds.abandonRemovals();
     }
     listeners.forEach(listener -> listener.resigned(refusal));
   }

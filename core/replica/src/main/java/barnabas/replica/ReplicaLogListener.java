@@ -56,6 +56,11 @@ final class ReplicaLogListener implements LogListener {
   }
 
   @Override
+  public Runnable beginRemoval() {
+    return replica.beginRemoval();
+  }
+
+  @Override
   public boolean mayUnload() {
     return replica.mayUnload();
   }

@@ -3,6 +3,7 @@ package barnabas.replica;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.ClusterImage;
+import barnabas.metadata.image.Holds;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.model.PartitionSettings;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.function.BiFunction;
 /// Caches each topic's settings until its configs change, so that a fail-over parses none. Owned by
 /// the partitions' loop.
 final class SettingsCache {
-  /// The shared key of all topics that are not internal and have no configs of their own.
+  /// The shared key of all topics that are not internal and have no configs or holds of their own.
   private static final String PLAIN = "";
 
   private final String brokerName;
@@ -30,7 +31,9 @@ final class SettingsCache {
   /// @param image the image after the last change that was applied
   PartitionSettings of(ClusterImage image, Topic topic) {
     boolean plain =
-        !topic.internal() && image.configs(ConfigResource.topic(topic.name())).isEmpty();
+        !topic.internal()
+            && image.configs(ConfigResource.topic(topic.name())).isEmpty()
+            && image.queueHolds().of(topic.id()).isEmpty();
     return kept.computeIfAbsent(
         plain ? PLAIN : topic.name(), _ -> reader.apply(image, topic.name()));
   }
@@ -50,6 +53,10 @@ final class SettingsCache {
         kept.remove(resource.name());
         topics.add(resource.name());
       }
+    }
+    if (!delta.before().features().equals(delta.after().features())) {
+      Holds.candidates(delta.after()).forEach(topics::add);
+      topics.forEach(kept::remove);
     }
     return topics;
   }

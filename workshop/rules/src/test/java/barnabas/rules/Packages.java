@@ -53,6 +53,7 @@ final class Packages {
           "barnabas.coordinator.assignment",
           "barnabas.coordinator.state",
           "barnabas.coordinator.membership",
+          "barnabas.coordinator.hold",
           "barnabas.coordinator.classic",
           "barnabas.coordinator.consumer",
           "barnabas.coordinator.share",

@@ -8,6 +8,7 @@ import barnabas.coordinator.GroupSnapshot;
 import barnabas.coordinator.assignment.ClusterTopics;
 import barnabas.coordinator.engine.Coordinator;
 import barnabas.coordinator.engine.PartitionEvents;
+import barnabas.coordinator.hold.HoldLink;
 import barnabas.coordinator.state.GroupMemory;
 import barnabas.coordinator.transaction.MarkerDestination;
 import barnabas.coordinator.transaction.PartitionName;
@@ -26,6 +27,7 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
+import barnabas.wire.Uuid;
 import barnabas.world.HeapBudget.Share;
 import barnabas.world.Loop;
 import barnabas.world.Randomness;
@@ -33,7 +35,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedSet;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +57,8 @@ public final class Coordinators {
   private final Map<InternalTopic, TopicCoordinators<?>> byTopic =
       new EnumMap<>(InternalTopic.class);
   private final MarkerInbox markers;
+  private final HoldRevocations revocations;
+  private final QueueHoldWriter queueHolds;
   private TransactionLink link;
   private VerificationSender verifications;
 
@@ -86,6 +92,8 @@ public final class Coordinators {
             InternalTopic.TRANSACTION_STATE,
             this::transactionCoordinator,
             other -> all.get(other.number()).transactions());
+    revocations = new HoldRevocations(shard);
+    queueHolds = new QueueHoldWriter(shard, controller, groups);
     markers = new MarkerInbox(shard);
     LocalTransactionLink local =
         new LocalTransactionLink(shard, transactions, other -> all.get(other.number()).markers);
@@ -176,6 +184,7 @@ public final class Coordinators {
         groupMemory,
         clock,
         topics,
+        new Link(),
         new PartitionEvents<>(shard.loop(), partition, shard.logs(), new GroupRecordCodec()));
   }
 
@@ -191,6 +200,7 @@ public final class Coordinators {
 
   private void changed(ClusterDelta delta) {
     topics.follow(delta);
+    queueHolds.follow(delta);
     if (!delta.changedPartitions().isEmpty() || !delta.deletedTopics().isEmpty()) {
       transactions
           .here()
@@ -199,6 +209,22 @@ public final class Coordinators {
     }
     for (Topic topic : delta.deletedTopics()) {
       groups.here().values().forEach(host -> host.send(each -> each.topicDeleted(topic.name())));
+    }
+  }
+
+  private final class Link implements HoldLink {
+    @Override
+    public void revoke(
+        Uuid topicId,
+        SortedSet<Integer> partitions,
+        Consumer<Map<Integer, Long>> revoked,
+        Runnable failed) {
+      revocations.revoke(topicId, partitions, revoked, failed);
+    }
+
+    @Override
+    public void queuesChanged() {
+      queueHolds.compareSoon();
     }
   }
 }

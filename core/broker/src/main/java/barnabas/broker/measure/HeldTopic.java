@@ -15,6 +15,7 @@ import barnabas.metadata.image.Topic;
 import barnabas.replica.Partition;
 import barnabas.replica.model.HoldPosition;
 import barnabas.replica.model.HoldPosition.KnownEnd;
+import barnabas.replica.model.HoldState;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Problem;
 import barnabas.wire.ProblemKind;
@@ -36,9 +37,17 @@ import org.slf4j.LoggerFactory;
 /// A group with an offset that comes near the limits of its hold is found by the [LagMonitor], like
 /// any group that retention endangers.
 ///
-/// @param offsets of the groups whose coordinators have answered; at least one
+/// @param named those of the groups that the topic's config names
+/// @param offsets of the groups whose coordinators have answered
+/// @param askedNanos when the poll began
 /// @param intervalMs the time until the next poll
-record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long intervalMs) {
+record HeldTopic(
+    Topic topic,
+    List<String> groups,
+    List<String> named,
+    List<Offsets> offsets,
+    long askedNanos,
+    long intervalMs) {
   private static final Logger LOG = LoggerFactory.getLogger(HeldTopic.class);
 
   /// The warning begins at twice the free space at which holds give way.
@@ -57,12 +66,13 @@ record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long i
   record Offsets(String group, List<Long> byPartition, List<Integer> leaderEpochs) {
     /// Updates the group's position with the offset at which a consumer would resume. After an
     /// unclean election, that is at most the end of the epoch that the group has committed.
-    void update(Partition partition, PartitionLog log, HoldPosition.LogOffsets bounds) {
+    void update(
+        Partition partition, PartitionLog log, HoldState holds, HoldPosition.LogOffsets bounds) {
       // The coordinator may not know the newest partitions yet.
       int index = partition.id().partition();
       long offset = index < byPartition.size() ? byPartition.get(index) : -1;
       int epoch = index < leaderEpochs.size() ? leaderEpochs.get(index) : -1;
-      HoldPosition position = partition.holdPosition(group);
+      HoldPosition position = holds.position(group);
       if (epoch >= 0 && partition.leadership().mayHaveLostRecordsOf(epoch)) {
         if (position.endOf(epoch, log.epochs().latest()) < 0) {
           findEnd(partition, log, epoch, position);
@@ -74,6 +84,7 @@ record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long i
         offset = Math.min(offset, endOffset);
       }
       position.update(offset, bounds);
+      holds.confirm(position);
     }
 
     /// If the search waits for I/O, the next poll uses its result, or repeats it after a failure.
@@ -132,7 +143,8 @@ record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long i
         index -> {
           if (owner.partitions().find(topic.id(), index) instanceof Partition partition
               && partition.log() instanceof PartitionLog log
-              && apply(owner, partition, log) instanceof Problem problem) {
+              && partition.holds() instanceof HoldState holds
+              && apply(owner, partition, log, holds) instanceof Problem problem) {
             found.putIfAbsent(problem.kind(), problem);
           }
         },
@@ -148,33 +160,36 @@ record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long i
   /// A group whose coordinator is silent keeps its previous position.
   ///
   /// @return the holds' worst problem in this partition, if they have one
-  private @Nullable Problem apply(Shard owner, Partition partition, PartitionLog log) {
+  private @Nullable Problem apply(
+      Shard owner, Partition partition, PartitionLog log, HoldState holds) {
     var bounds =
         new HoldPosition.LogOffsets(
             partition.startOffset(),
             partition.purgedOffset(),
             log.endOffset(),
             partition.leadership().inSync().contains(owner.links().nodeId()));
-    offsets.forEach(each -> each.update(partition, log, bounds));
-    Comparator<String> byOffset =
-        Comparator.comparingLong(group -> partition.holdPosition(group).offset());
-    String slowest = Collections.min(groups, byOffset);
-    long offset = partition.holdPosition(slowest).offset();
-    partition.holdFrom(groups, Math.max(0, offset));
+    if (!holds.isStale(groups, askedNanos)) {
+      offsets.forEach(each -> each.update(partition, log, holds, bounds));
+      holds.release();
+    }
+    partition.holdsPolled();
+    String slowest =
+        Collections.min(groups, Comparator.comparingLong(group -> holds.position(group).offset()));
+    long offset = holds.position(slowest).offset();
 
     for (String group : partition.isLeading() ? groups : List.<String>of()) {
-      if (loss(partition, group, bounds) instanceof Problem loss) {
+      if (loss(partition, group, holds.position(group), bounds) instanceof Problem loss) {
         return loss;
       }
     }
     long nowMs = owner.loop().wallMs();
     if (new TierAccess(log).spaceMargin() < SPACE_MARGIN_MIN
         && HoldEstimate.ofFirstOnDisk(partition, log) instanceof HoldEstimate onDisk
-        && onDisk.hasExpired(nowMs)) {
+        && onDisk.mayHaveExpired(nowMs)) {
       return lacksSpace(owner, partition, slowest);
     } else if (partition.isLeading()
         && offset < 0
-        && partition.holdPosition(slowest).isKnown()
+        && holds.position(slowest).isKnown()
         && HoldEstimate.ofFirstHeld(partition, log, 0) instanceof HoldEstimate first) {
       if (first.isSoon(nowMs)) {
         return endangered(partition, slowest);
@@ -184,20 +199,15 @@ record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long i
     return null;
   }
 
-  private @Nullable Problem loss(Partition partition, String group, HoldPosition.LogOffsets log) {
-    HoldPosition position = partition.holdPosition(group);
+  private @Nullable Problem loss(
+      Partition partition, String group, HoldPosition position, HoldPosition.LogOffsets log) {
     long lost = position.firstLostOffset(log);
     if (lost < 0 && !position.missesTombstones(log)) {
       return null;
     }
     String remedy = position.offset() < 0 ? startOrRemove(group) : acceptLoss(group);
     if (lost >= 0) {
-      // Some clients commit the offset of the marker that ends their last transaction.
-      String loss =
-          log.start() - lost == 1
-              ? "has lost a record or a transaction marker"
-              : "has lost records";
-      return exceeded(partition, group, loss, lost, log.start(), remedy);
+      return exceeded(partition, group, "has lost records", lost, log.start(), remedy);
     }
     return exceeded(
         partition, group, "may have lost tombstones", position.offset(), log.purged(), remedy);
@@ -209,7 +219,7 @@ record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long i
         ProblemKind.HOLD_EXCEEDED,
         topic.name(),
         "%s %s of %s despite its hold".formatted(holder(group), loss, topic.name()),
-        "offsets %d to %d of partition %d were removed before it read them, at a limit of the hold, on a nearly full disk, or on request"
+        "offsets %d to %d of partition %d were removed before it read them, at a limit of the hold, on nearly full disks, or on request"
             .formatted(offset, endOffset - 1, partition.id().partition()),
         remedy);
   }
@@ -228,9 +238,9 @@ record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long i
     return new Problem(
         ProblemKind.HOLD_LACKS_SPACE,
         topic.name(),
-        "%s will lose records of %s if the disk of node %d gets fuller"
+        "%s holds expired records of %s, and the disk of node %d is running out of space"
             .formatted(holder(group), topic.name(), owner.links().nodeId()),
-        "its hold keeps records of partition %d beyond the retention, and gives way on a nearly full disk"
+        "its hold keeps records of partition %d beyond the retention. They are deleted unread once fewer than min.insync.replicas replicas have space"
             .formatted(partition.id().partition()),
         "Let it catch up, or free or add space; './barnabas cluster disks' shows the sizes.");
   }
@@ -257,8 +267,11 @@ record HeldTopic(Topic topic, List<String> groups, List<Offsets> offsets, long i
       return "'./barnabas tables describe %s' says why the table is not written."
           .formatted(topic.name());
     }
-    String others =
-        groups.stream().filter(each -> !each.equals(group) && !isTable(each)).collect(joining(","));
+    if (!named.contains(group)) {
+      return "Start its workers. If the queue is unused, end its hold: './barnabas queues delete %s'."
+          .formatted(argument(group, "QUEUE"));
+    }
+    String others = named.stream().filter(each -> !each.equals(group)).collect(joining(","));
     return "Start its consumers. If the name is wrong or the group is gone, end its hold: './barnabas topics alter %s --config %s=%s'."
         .formatted(topic.name(), Holds.GROUPS, argument(others, "OTHER_GROUPS"));
   }

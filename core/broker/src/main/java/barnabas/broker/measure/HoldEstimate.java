@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// @param usual the estimate without the hold
 /// @param held the estimate with the hold's limits in place of the retention
 record HoldEstimate(RetentionEstimate usual, RetentionEstimate held) implements DeletionEstimate {
-  /// The estimate for a record that a hold keeps. On a nearly full disk, the hold keeps nothing
-  /// beyond the retention.
+  /// The estimate for a record that a hold keeps. If it lacks space, the hold keeps nothing beyond
+  /// the retention.
   static DeletionEstimate of(
       Partition partition, PartitionLog log, OldestUnread oldest, long nowMs) {
     HoldEstimate estimate = ofLimits(partition, log, RetentionEstimate.of(partition, log, oldest));
     boolean givesWay =
-        new TierAccess(log).spaceMargin() < 0
+        partition.hold().lacksSpace()
             && ofFirstOnDisk(partition, log) instanceof HoldEstimate onDisk
             && onDisk.usual.isSoon(nowMs);
     return givesWay ? estimate.usual : estimate;
@@ -94,6 +94,13 @@ record HoldEstimate(RetentionEstimate usual, RetentionEstimate held) implements 
   boolean hasExpired(long nowMs) {
     long atMs = usual.end(nowMs, 0).atMs();
     return atMs != RetentionEstimate.NEVER && atMs <= nowMs;
+  }
+
+  /// The same, or the record is in a closed segment of a compacted log whose times are not loaded.
+  boolean mayHaveExpired(long nowMs) {
+    SegmentRetentionInfo segment = usual.outcome();
+    return hasExpired(nowMs)
+        || (usual.settings().compaction().enabled() && segment.newestMs() < 0 && !segment.active());
   }
 
   @Override

@@ -5,7 +5,6 @@ import barnabas.broker.peer.FindHeldOffsets;
 import barnabas.broker.peer.HeldOffsetsFound;
 import barnabas.broker.shard.ResultCollector;
 import barnabas.broker.shard.Shard;
-import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.Holds;
 import barnabas.metadata.image.PartitionState;
@@ -28,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A replica holds all its records until it gets an offset, and keeps the last one while a
 /// coordinator is silent. So a restart, a fail-over or a lost message can only keep more records.
+/// If a group moves back, its coordinator does not wait for a poll, but revokes the offset.
 final class HoldPoller {
   private static final long INTERVAL_MS_MIN = 1_000;
   private static final long INTERVAL_MS_MAX = 30_000;
@@ -42,6 +42,7 @@ final class HoldPoller {
   private final Coordinators coordinators;
   private final MonitorQueries queries;
   private final BooleanSupplier isStopped;
+  private final LagMonitor lag;
   private final SortedSet<String> heldTopics = new TreeSet<>();
 
   /// The brokers that have not answered in this poll, and are not waited for again.
@@ -56,7 +57,12 @@ final class HoldPoller {
 
   /// @param shard the first one
   HoldPoller(
-      Shard shard, Coordinators coordinators, MonitorQueries queries, BooleanSupplier isStopped) {
+      Shard shard,
+      Coordinators coordinators,
+      MonitorQueries queries,
+      LagMonitor lag,
+      BooleanSupplier isStopped) {
+    this.lag = lag;
     this.shard = shard;
     this.coordinators = coordinators;
     this.queries = queries;
@@ -66,21 +72,18 @@ final class HoldPoller {
   /// Follows the metadata. A node without held topics has no timer.
   void start() {
     shard.onChange(this::follow);
-    shard.image().configs().keySet().forEach(this::review);
+    Holds.candidates(shard.image()).forEach(this::review);
   }
 
   private void follow(ClusterDelta delta) {
-    delta.changedConfigs().forEach(this::review);
-    delta.deletedTopics().forEach(topic -> review(ConfigResource.topic(topic.name())));
+    Holds.changedBy(delta).forEach(this::review);
   }
 
-  private void review(ConfigResource resource) {
-    if (resource.kind() != ConfigResource.Kind.TOPIC) {
-      return;
-    } else if (Holds.of(shard.image(), resource.name()).isEmpty()) {
-      heldTopics.remove(resource.name());
+  private void review(String topic) {
+    if (Holds.of(shard.image(), topic).isEmpty()) {
+      heldTopics.remove(topic);
     } else {
-      heldTopics.add(resource.name());
+      heldTopics.add(topic);
     }
     pollLater();
   }
@@ -97,6 +100,10 @@ final class HoldPoller {
     pollLater();
     if (remaining == null || shard.loop().nanos() - lastStepNanos > STEP_NANOS_MAX) {
       silent.clear();
+      if (intervalMs() < NodeMonitors.POLL_MS) {
+        // That poll finds the holds that keep only markers and aborted records.
+        lag.poll(_ -> {});
+      }
       remaining = List.copyOf(heldTopics).iterator();
       continuePoll(remaining);
     }
@@ -136,13 +143,21 @@ final class HoldPoller {
 
   private void poll(Topic topic, Consumer<Topic> done) {
     List<String> groups = Holds.of(shard.image(), topic.name());
+    long askedNanos = shard.loop().nanos();
     ResultCollector.<String, Optional<HeldTopic.Offsets>>all(
         groups,
         (group, answer) -> ask(group, topic, answer),
         answers -> {
           List<HeldTopic.Offsets> found = answers.stream().flatMap(Optional::stream).toList();
-          if (!found.isEmpty()) {
-            new HeldTopic(topic, groups, found, intervalMs()).deliver(shard);
+          if (!groups.isEmpty()) {
+            new HeldTopic(
+                    topic,
+                    groups,
+                    Holds.named(shard.image(), topic.name()),
+                    found,
+                    askedNanos,
+                    intervalMs())
+                .deliver(shard);
           }
           done.accept(topic);
         });
@@ -158,7 +173,7 @@ final class HoldPoller {
     } else {
       queries.ask(
           coordinator.leader(),
-          new FindHeldOffsets(group, topic.id()),
+          new FindHeldOffsets(group, topic.id(), shard.imageIndex()),
           HeldOffsetsFound.class,
           found ->
               answer.accept(

@@ -15,6 +15,7 @@ import barnabas.wire.Uuid;
 /// @param endangered whether that deletion is near
 /// @param appendedBytes the bytes appended to the partition so far
 /// @param finished the records after the committed offset that a share group has finished
+/// @param needed false if the group's members have moved on to other topics, and it is no hold
 public record Lag(
     Place place,
     long committed,
@@ -25,7 +26,8 @@ public record Lag(
     String reason,
     boolean endangered,
     long appendedBytes,
-    long finished) {
+    long finished,
+    boolean needed) {
 
   /// A group and a partition.
   public record Place(String group, String topic, Uuid topicId, int partition) {
@@ -55,6 +57,6 @@ public record Lag(
 
   /// Records that were deleted, though the group had not read them.
   public long lost() {
-    return Math.max(0, startOffset - Math.max(0, committed));
+    return needed ? Math.max(0, startOffset - Math.max(0, committed)) : 0;
   }
 }

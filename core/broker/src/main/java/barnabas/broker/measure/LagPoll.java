@@ -11,7 +11,9 @@ import barnabas.broker.shard.ResultCollector;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.GroupSnapshot;
 import barnabas.coordinator.GroupSnapshot.Position;
+import barnabas.coordinator.hold.SkipUnreadable;
 import barnabas.metadata.image.Holds;
+import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.Topic;
 import barnabas.world.Slice;
 import java.util.ArrayDeque;
@@ -28,6 +30,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One poll of the lag of all consumer groups. For each coordinator in turn, it reads the committed
 /// offsets and then asks the partition leaders for their log offsets. Owned by the polling loop.
@@ -35,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// Coordinators are polled one at a time, and their offsets in slices, since thousands of them in
 /// one loop iteration would delay all requests on that loop.
 final class LagPoll {
+  private static final Logger LOG = LoggerFactory.getLogger(LagPoll.class);
+
   /// The maximum number of group partitions that are polled; each takes some 200 bytes.
   static final int LAGS_MAX = 20_000;
 
@@ -181,7 +187,9 @@ final class LagPoll {
           Lag.Place place =
               new Lag.Place(group.groupId(), topic.name(), topic.id(), position.partition());
           int leader = topic.partitions().get(position.partition()).leader();
-          questions.computeIfAbsent(leader, _ -> new ArrayList<>()).add(question(place, position));
+          questions
+              .computeIfAbsent(leader, _ -> new ArrayList<>())
+              .add(question(group, place, position));
         }
       }
     }
@@ -189,7 +197,7 @@ final class LagPoll {
     return questions;
   }
 
-  private Question question(Lag.Place place, Position position) {
+  private Question question(GroupSnapshot group, Lag.Place place, Position position) {
     long committed = position.offset();
     Lag last = before.lags().get(place);
     Known known =
@@ -201,11 +209,12 @@ final class LagPoll {
                 last.oldest().timestampMs(),
                 last.oldest().settled(),
                 last.appendedBytes());
-    subjects.add(new Subject(place, committed, position.finished()));
     boolean holds =
         holdsByTopic
             .computeIfAbsent(place.topic(), topic -> Holds.of(asking.image(), topic))
             .contains(place.group());
+    boolean needed = holds || !group.leftTopics().contains(place.topic());
+    subjects.add(new Subject(place, committed, position.finished(), needed));
     return new Question(
         subjects.size() - 1, place.topicId(), place.partition(), committed, known, holds);
   }
@@ -223,9 +232,39 @@ final class LagPoll {
                 found.oldestOffset(), found.oldestTimestampMs(), found.oldestSettled()),
             found.deletedAtMs(),
             found.reason(),
-            found.endangered(),
+            subject.needed && found.endangered(),
             found.appendedBytes(),
-            subject.finished));
+            subject.finished,
+            subject.needed));
+    if (found.skipEpoch() >= 0 && asking.settings().standby().isPrimary()) {
+      skip(subject, found);
+    }
+  }
+
+  private void skip(Subject subject, Finding found) {
+    Lag.Place place = subject.place;
+    var command =
+        new SkipUnreadable(
+            place.group(),
+            place.topic(),
+            new PartitionId(place.topicId(), place.partition()),
+            subject.committed,
+            found.oldestOffset(),
+            found.skipEpoch());
+    coordinators
+        .get(asking.number())
+        .groups()
+        .<Boolean>ask(
+            place.group(),
+            (coordinator, answer) -> coordinator.skip(command, answer),
+            _ -> false,
+            moved ->
+                LOG.debug(
+                    "{}: moved {} to {}: {}",
+                    place,
+                    subject.committed,
+                    found.oldestOffset(),
+                    moved));
   }
 
   private LagReport report() {
@@ -240,5 +279,5 @@ final class LagPoll {
 
   private record Kind(boolean isQueue, boolean hasMembers) {}
 
-  private record Subject(Lag.Place place, long committed, long finished) {}
+  private record Subject(Lag.Place place, long committed, long finished, boolean needed) {}
 }

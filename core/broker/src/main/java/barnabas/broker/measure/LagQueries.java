@@ -165,7 +165,22 @@ final class LagQueries {
             end.atMs(),
             end.reason(),
             behind && retaining.isSoon(nowMs),
-            appendedBytes));
+            appendedBytes,
+            keepsUnreadable(question, partition, log, oldest, nowMs)
+                ? partition.leadership().leaderEpoch()
+                : -1));
+  }
+
+  /// Whether a hold is about to keep offsets beyond the retention that have only markers and
+  /// aborted records.
+  private static boolean keepsUnreadable(
+      Question question, Partition partition, PartitionLog log, OldestUnread oldest, long nowMs) {
+    return question.holds()
+        && question.committed() >= partition.startOffset()
+        && question.committed() < oldest.offset()
+        && HoldEstimate.ofFirstHeld(partition, log, question.committed())
+            instanceof HoldEstimate first
+        && first.usual().isSoon(nowMs);
   }
 
   /// The last poll's result, if it is still valid.

@@ -73,7 +73,7 @@ final class LagWarnings {
   /// the group may have read them without committing.
   private long lost(Lag lag, @Nullable Lag earlier) {
     long lost =
-        earlier != null && earlier.committed() == lag.committed()
+        lag.needed() && earlier != null && earlier.committed() == lag.committed()
             ? lag.startOffset() - earlier.oldest().offset()
             : 0;
     if (lost > 0) {

@@ -1,15 +1,18 @@
 package barnabas.broker.measure;
 
 import barnabas.broker.coordination.Coordinators;
+import barnabas.broker.coordination.HoldRevocations;
 import barnabas.broker.peer.BrokerMessage;
 import barnabas.broker.peer.FindHeldOffsets;
 import barnabas.broker.peer.FindHolders;
 import barnabas.broker.peer.FindLags;
 import barnabas.broker.peer.HeldOffsetsFound;
 import barnabas.broker.peer.HoldersFound;
+import barnabas.broker.peer.RevokeHold;
 import barnabas.broker.shard.BrokerCalls;
 import barnabas.broker.shard.ResultCollector;
 import barnabas.broker.shard.Shard;
+import barnabas.coordinator.hold.HeldPosition;
 import barnabas.link.Service;
 import barnabas.wire.ErrorCode;
 import java.util.List;
@@ -97,6 +100,8 @@ final class MonitorQueries {
           shard, each -> holders(each, wanted), all -> back.accept(BlockingProducers.sum(all)));
     } else if (question instanceof FindHeldOffsets wanted) {
       findHeldOffsets(shard, wanted, back);
+    } else if (question instanceof RevokeHold wanted) {
+      HoldRevocations.serve(shard, wanted, back);
     } else {
       throw BrokerCalls.misplaced(question);
     }
@@ -105,20 +110,28 @@ final class MonitorQueries {
   private void findHeldOffsets(Shard shard, FindHeldOffsets wanted, Consumer<BrokerMessage> back) {
     Function<ErrorCode, BrokerMessage> refusal =
         error -> new HeldOffsetsFound(error.code(), List.of(), List.of());
+    if (shard.imageIndex() < wanted.metadataIndex()) {
+      back.accept(refusal.apply(ErrorCode.COORDINATOR_NOT_AVAILABLE));
+      return;
+    }
     coordinators
         .get(shard.number())
         .groups()
         .ask(
             wanted.groupId(),
             (coordinator, answer) ->
-                coordinator.offsets(
-                    wanted.groupId(),
-                    wanted.topicId(),
-                    found ->
-                        answer.accept(
-                            new HeldOffsetsFound(
-                                ErrorCode.NONE.code(), found.offsets(), found.leaderEpochs())),
-                    error -> answer.accept(refusal.apply(error))),
+                coordinator
+                    .heldOffsets()
+                    .release(
+                        wanted.groupId(),
+                        wanted.topicId(),
+                        found ->
+                            answer.accept(
+                                new HeldOffsetsFound(
+                                    ErrorCode.NONE.code(),
+                                    found.stream().map(HeldPosition::offset).toList(),
+                                    found.stream().map(HeldPosition::leaderEpoch).toList())),
+                        error -> answer.accept(refusal.apply(error))),
             refusal,
             back);
   }

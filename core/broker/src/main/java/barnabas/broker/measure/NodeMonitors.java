@@ -31,7 +31,7 @@ public final class NodeMonitors {
     MonitorQueries inquiries = new MonitorQueries(shard, coordinators);
     this.lag = new LagMonitor(shard, coordinators, inquiries);
     this.transactions = new TransactionMonitor(shard, coordinators, inquiries);
-    this.holds = new HoldPoller(shard, coordinators.getFirst(), inquiries, this::isStopped);
+    this.holds = new HoldPoller(shard, coordinators.getFirst(), inquiries, lag, this::isStopped);
   }
 
   public LagMonitor lag() {

@@ -272,7 +272,7 @@ final class Dispatcher {
         && dueMs - Math.max(0, batch.batch().maxTimestamp()) > scope.settings.retentionMs()) {
       warnedOfRetention = true;
       LOG.warn(
-          "{}: offset {} is due at {}, but retention.ms={} may delete it before; raise the topic's retention",
+          "{}: offset {} is due at {}, but retention may delete it after {} ms; raise the topic's retention.hold.max.ms",
           scope,
           batch.offset(index),
           Instant.ofEpochMilli(dueMs),

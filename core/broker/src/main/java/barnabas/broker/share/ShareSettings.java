@@ -1,11 +1,13 @@
 package barnabas.broker.share;
 
+import barnabas.log.retention.Hold;
 import barnabas.metadata.config.ConfigRange;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.ShareConfigs;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.Features;
+import barnabas.metadata.image.Holds;
 import java.util.List;
 import java.util.function.Function;
 
@@ -13,7 +15,8 @@ import java.util.function.Function;
 ///
 /// @param backoffMs the delay before each retry; the last one repeats
 /// @param deadLetterTopic empty if there is none
-/// @param retentionMs of the partition's topic; `Long.MAX_VALUE` without a limit
+/// @param retentionMs of the partition's topic, extended by the queue's hold; `Long.MAX_VALUE`
+///   without a limit
 public record ShareSettings(
     int lockMs,
     int locksMax,
@@ -31,6 +34,8 @@ public record ShareSettings(
   static ShareSettings of(Configs configs, ClusterImage image, String groupId, String topic) {
     var ofTopic = image.configs(ConfigResource.topic(topic));
     long retentionMs = Long.parseLong(configs.topic(image, ofTopic, "retention.ms"));
+    long heldMs =
+        Hold.extend(retentionMs, Long.parseLong(configs.topic(image, ofTopic, Holds.EXTRA_MS)));
     boolean deletes = configs.topic(image, ofTopic, "cleanup.policy").contains("delete");
     Function<String, String> value = name -> configs.group(image, groupId, name);
     boolean hasDeadLetters = Features.level(image, Features.SHARE_VERSION) >= DEAD_LETTERS_LEVEL;
@@ -41,13 +46,23 @@ public record ShareSettings(
         Boolean.parseBoolean(value.apply("share.renew.acknowledge.enable")),
         value.apply("share.isolation.level").equals("read_committed"),
         Boolean.parseBoolean(value.apply("share.key.ordering.enable")),
-        value.apply("share.auto.offset.reset"),
+        offsetReset(configs, image, groupId, topic),
         ConfigRange.elements(ShareConfigs.backoff(value::apply)).stream()
             .map(ShareConfigs::delayMs)
             .toList(),
         hasDeadLetters ? value.apply("errors.deadletterqueue.topic.name") : "",
         Boolean.parseBoolean(value.apply("errors.deadletterqueue.copy.record.enable")),
-        deletes && retentionMs >= 0 ? retentionMs : Long.MAX_VALUE);
+        deletes && retentionMs >= 0 && heldMs >= 0 ? heldMs : Long.MAX_VALUE);
+  }
+
+  /// A queue that a topic names as its hold begins with the records that were kept for it.
+  private static String offsetReset(
+      Configs configs, ClusterImage image, String groupId, String topic) {
+    String key = "share.auto.offset.reset";
+    return Holds.named(image, topic).contains(groupId)
+            && !image.configs(ConfigResource.group(groupId)).containsKey(key)
+        ? "earliest"
+        : configs.group(image, groupId, key);
   }
 
   public static int lockMs(Configs configs, ClusterImage image, String groupId) {

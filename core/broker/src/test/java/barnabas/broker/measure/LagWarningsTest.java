@@ -87,12 +87,14 @@ class LagWarningsTest {
     poll(0, lag(7, 10, 9 * MINUTE_MS, true));
     LagReport report =
         judge(
-            report(MINUTE_MS, new Lag(PLACE, 7, 10, 10, OldestUnread.at(10), -1, "", false, 0, 0)));
+            report(
+                MINUTE_MS,
+                new Lag(PLACE, 7, 10, 10, OldestUnread.at(10), -1, "", false, 0, 0, true)));
     LagReport later =
         judge(
             report(
                 2 * MINUTE_MS,
-                new Lag(PLACE, 7, 12, 12, OldestUnread.at(12), -1, "", false, 0, 0)));
+                new Lag(PLACE, 7, 12, 12, OldestUnread.at(12), -1, "", false, 0, 0, true)));
 
     assertThat(lines.subList(1, 3))
         .containsExactly(
@@ -123,7 +125,8 @@ class LagWarningsTest {
         "retention.ms=3600000",
         endangered,
         0,
-        0);
+        0,
+        true);
   }
 
   private LagReport judge(LagReport found) {

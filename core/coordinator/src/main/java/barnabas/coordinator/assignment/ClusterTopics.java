@@ -83,6 +83,11 @@ public final class ClusterTopics implements TopicCatalogue {
   }
 
   @Override
+  public boolean namesHold(String topic, String groupId) {
+    return Holds.named(image, topic).contains(groupId);
+  }
+
+  @Override
   public long offsetsKeptSinceMs(long nowMs) {
     StandbyState standby = StandbyState.of(image);
     return standby.isPrimary() ? standby.sinceMs() : nowMs;

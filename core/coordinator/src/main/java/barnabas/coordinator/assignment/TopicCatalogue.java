@@ -24,6 +24,9 @@ public interface TopicCatalogue {
   /// Whether a topic's retention waits for a group.
   boolean isHeldBy(String topic, String groupId);
 
+  /// Whether that is so because the topic's config names the group.
+  boolean namesHold(String topic, String groupId);
+
   /// The time before which the retention of no offset begins.
   long offsetsKeptSinceMs(long nowMs);
 

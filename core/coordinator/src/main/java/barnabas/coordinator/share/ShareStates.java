@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.coordinator.assignment.TopicCatalogue.TopicInfo;
 import barnabas.coordinator.engine.Decision;
+import barnabas.coordinator.hold.HeldOffsets;
 import barnabas.coordinator.membership.CoordinatorContext;
 import barnabas.coordinator.schema.ShareGroupValue;
 import barnabas.coordinator.schema.SharePage;
@@ -44,8 +45,10 @@ public final class ShareStates {
 
   private final CoordinatorContext context;
   private final ShareMembers members;
+  private final HeldOffsets held;
 
-  public ShareStates(CoordinatorContext context, ShareMembers members) {
+  public ShareStates(CoordinatorContext context, ShareMembers members, HeldOffsets held) {
+    this.held = held;
     this.context = context;
     this.members = members;
   }
@@ -117,6 +120,9 @@ public final class ShareStates {
                   loaded(progress, group.pages(partition))),
           answer,
           code -> answer.accept(Loaded.refused(code)));
+      if (before == null) {
+        held.queuesChanged();
+      }
     }
   }
 
@@ -182,6 +188,10 @@ public final class ShareStates {
             ? new Described(members.notFound(groupId), new TreeMap<>())
             : new Described(null, new TreeMap<>(group.progress())),
         Described::refused);
+  }
+
+  public List<String> groupIds() {
+    return List.copyOf(context.stored().shares().keySet());
   }
 
   /// The topics in which a group has state.
@@ -251,7 +261,7 @@ public final class ShareStates {
             }
           }
         });
-    change(groupId, events, offsets.keySet(), answer);
+    change(groupId, events, offsets.keySet(), afterRevocation(groupId, answer));
   }
 
   /// Deletes the state in some topics.
@@ -260,7 +270,7 @@ public final class ShareStates {
   public void delete(String groupId, Predicate<Uuid> topics, Consumer<@Nullable Refusal> answer) {
     Refusal refusal = refusalToChange(groupId);
     if (refusal == null) {
-      remove(groupId, topics, List.of(), answer);
+      remove(groupId, topics, List.of(), afterRevocation(groupId, answer));
     } else {
       finish(refusal, answer);
     }
@@ -287,6 +297,12 @@ public final class ShareStates {
     }
   }
 
+  private Consumer<@Nullable Refusal> afterRevocation(
+      String groupId, Consumer<@Nullable Refusal> answer) {
+    return held.afterChange(
+        groupId, answer, code -> new Refusal(code, "A leader of the topic has not answered."));
+  }
+
   private void remove(
       String groupId,
       Predicate<Uuid> topics,
@@ -310,6 +326,9 @@ public final class ShareStates {
       Consumer<@Nullable Refusal> answer) {
     boolean appended =
         append(groupId, events) && partitions.stream().allMatch(each -> purge(groupId, each));
+    if (!events.isEmpty()) {
+      held.queuesChanged();
+    }
     finish(
         appended
             ? null

@@ -43,6 +43,12 @@ public final class PendingOffsets {
     return offsets.containsKey(new RemoveStored.Offset(groupId, topic, partition));
   }
 
+  /// The offsets that open transactions have for a partition.
+  public List<CommittedOffset> offsets(String groupId, String topic, int partition) {
+    var pending = offsets.get(new RemoveStored.Offset(groupId, topic, partition));
+    return pending == null ? List.of() : List.copyOf(pending.values());
+  }
+
   /// The partitions for which a group has pending offsets.
   public List<RemoveStored.Offset> of(String groupId) {
     RemoveStored.Offset first = new RemoveStored.Offset(groupId, "", 0);

@@ -29,7 +29,8 @@ public final class StoredOffsets {
             offset.metadata().isEmpty() ? "" : offset.metadata(),
             offset.committedMs(),
             offset.expiresMs(),
-            id.equals(offset.topicId()) ? id : offset.topicId());
+            id.equals(offset.topicId()) ? id : offset.topicId(),
+            offset.skipped());
     if (index < 0) {
       entries.add(~index, entry);
     } else {
@@ -106,7 +107,7 @@ public final class StoredOffsets {
 
   /// For an absent partition, the complement of the index where it belongs.
   private static int indexOf(List<Entry> entries, int partition) {
-    var wanted = new Entry(partition, 0, 0, "", 0, 0, Uuid.ZERO);
+    var wanted = new Entry(partition, 0, 0, "", 0, 0, Uuid.ZERO, 0);
     return Collections.binarySearch(
         entries, wanted, (one, other) -> Integer.compare(one.partition, other.partition));
   }
@@ -118,9 +119,11 @@ public final class StoredOffsets {
       String metadata,
       long committedMs,
       long expiresMs,
-      Uuid topicId) {
+      Uuid topicId,
+      int skipped) {
     CommittedOffset committed() {
-      return new CommittedOffset(offset, leaderEpoch, metadata, committedMs, expiresMs, topicId);
+      return new CommittedOffset(
+          offset, leaderEpoch, metadata, committedMs, expiresMs, topicId, skipped);
     }
   }
 }

@@ -1,14 +1,17 @@
 package barnabas.coordinator.assignment;
 
+import barnabas.coordinator.hold.HoldLink;
 import barnabas.metadata.image.PartitionId;
 import barnabas.wire.Uuid;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Topics that a test creates and deletes. Patterns use the JDK's regular expressions.
-public final class FakeTopics implements TopicCatalogue {
+public final class FakeTopics implements TopicCatalogue, HoldLink {
   private final TreeMap<String, TopicInfo> byName = new TreeMap<>();
   private long version;
   private long made;
@@ -30,6 +33,23 @@ public final class FakeTopics implements TopicCatalogue {
   public boolean isHeldBy(String topic, String groupId) {
     return false;
   }
+
+  @Override
+  public boolean namesHold(String topic, String groupId) {
+    return false;
+  }
+
+  @Override
+  public void revoke(
+      Uuid topicId,
+      SortedSet<Integer> partitions,
+      Consumer<Map<Integer, Long>> revoked,
+      Runnable failed) {
+    throw new AssertionError("no topic has a hold");
+  }
+
+  @Override
+  public void queuesChanged() {}
 
   public void remove(String name) {
     byName.remove(name);

@@ -94,6 +94,12 @@ public final class BatchCompaction {
     return copy;
   }
 
+  /// Whether a later hold needs tombstones or markers that this pass has removed.
+  boolean conflictsWith(Hold later) {
+    return later.covers(purgedOffset)
+        && (later.offset() < hold.offset() || later.tombstoneMsMax() != hold.tombstoneMsMax());
+  }
+
   /// The delete horizon that this pass sets.
   public long horizonMs() {
     return horizonMs;
@@ -161,10 +167,13 @@ public final class BatchCompaction {
     }
     boolean expired =
         batch.hasDeleteHorizon() && batch.baseTimestamp() <= nowMs && isDecided(batch);
-    boolean tombstonesGo = expired && !isHeld(batch) && !awaitsReader(batch);
+    long tombstonesGoBefore =
+        !expired || isHeld(batch) ? 0 : awaitsReader(batch) ? hold.purgedOffset() : Long.MAX_VALUE;
     BatchFilter filter =
         BatchFilter.of(
-            batch, bytes, record -> record.offset() >= mappedTo || keeps(record, tombstonesGo));
+            batch,
+            bytes,
+            record -> record.offset() >= mappedTo || keeps(record, tombstonesGoBefore));
     if (filter.kept() == 0) {
       return isRemembered ? part(filter) : RetainedRecords.Whole.GOES;
     }
@@ -234,11 +243,11 @@ public final class BatchCompaction {
     return batch.nextOffset() <= mappedTo;
   }
 
-  private boolean keeps(RecordReader record, boolean tombstonesGo) {
+  private boolean keeps(RecordReader record, long tombstonesGoBefore) {
     if (!record.hasKey() || keys.isSuperseded(record)) {
       return false;
     }
-    boolean purged = tombstonesGo && !record.hasValue();
+    boolean purged = record.offset() < tombstonesGoBefore && !record.hasValue();
     if (purged) {
       purgedOffset = record.offset() + 1;
     }

@@ -56,6 +56,7 @@ public final class CompactionPass {
   private long bytesBefore;
   private long bytesAfter;
   private boolean stopping;
+  private Runnable endRemoval = () -> {};
 
   /// @param remembered base offsets of the batches that the producer state refers to, ascending
   /// @param compactedTo the end of the range that earlier passes compacted
@@ -196,7 +197,7 @@ public final class CompactionPass {
           if (!over) {
             tasks.rested(() -> copy(group, copy, by));
           } else if (copy.changed()) {
-            notePurged(by.purgedOffset(), () -> replace(group, copy, by));
+            notePurged(by, () -> replace(group, copy, by));
           } else {
             copied(group, bytes(group), by);
           }
@@ -204,15 +205,21 @@ public final class CompactionPass {
   }
 
   /// Durably raises the purged offset before tombstones or markers are removed.
-  private void notePurged(long offset, Runnable then) {
+  private void notePurged(BatchCompaction by, Runnable then) {
+    long offset = by.purgedOffset();
     if (offset <= log.purgedOffset()) {
       then.run();
       return;
+    } else if (by.conflictsWith(files.tombstoneHold())) {
+      giveUp();
+      return;
     }
+    endRemoval = files.beginRemoval();
     tasks.inLogLane(
         folder -> PurgedFile.raise(folder, log.id(), offset),
         stored -> {
           log.notePurged(stored);
+          endRemoval.run();
           then.run();
         });
   }
@@ -354,6 +361,7 @@ public final class CompactionPass {
   }
 
   private void end(End.Kind kind) {
+    endRemoval.run();
     held.release();
     search.close();
     long nanos = environment.loop().nanos() - beganNanos;

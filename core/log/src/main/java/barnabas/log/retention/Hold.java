@@ -8,8 +8,20 @@ package barnabas.log.retention;
 /// @param ageMsMax older segments are not kept
 /// @param bytesMax a segment is not kept if the later ones have this size
 /// @param tombstoneMsMax how long a tombstone is kept beyond its delete horizon
-public record Hold(long offset, long ageMsMax, long bytesMax, long tombstoneMsMax) {
-  public static final Hold NONE = new Hold(Long.MAX_VALUE, 0, 0, 0);
+/// @param lacksSpace whether the hold gives way, because the partition's disks are nearly full
+/// @param purgedOffset tombstones before this offset are not kept, since another replica has
+///   removed them
+public record Hold(
+    long offset,
+    long ageMsMax,
+    long bytesMax,
+    long tombstoneMsMax,
+    boolean lacksSpace,
+    long purgedOffset) {
+  public static final Hold NONE = new Hold(Long.MAX_VALUE, 0, 0, 0, false, 0);
+
+  /// The hold of a follower, which removes only what its leader has removed.
+  public static final Hold UNLIMITED = new Hold(0, -1, -1, -1, false, 0);
 
   /// Holds all records, until [#from] names an offset.
   ///
@@ -17,7 +29,8 @@ public record Hold(long offset, long ageMsMax, long bytesMax, long tombstoneMsMa
   /// @param extraMs with `extraBytes`, the amounts by which the hold may extend that retention
   public static Hold extending(
       long retentionMs, long retentionBytes, long extraMs, long extraBytes) {
-    return new Hold(0, extend(retentionMs, extraMs), extend(retentionBytes, extraBytes), extraMs);
+    return new Hold(
+        0, extend(retentionMs, extraMs), extend(retentionBytes, extraBytes), extraMs, false, 0);
   }
 
   /// The sum of a limit and its extension. An absent limit counts as 0, so that the extension alone
@@ -27,13 +40,27 @@ public record Hold(long offset, long ageMsMax, long bytesMax, long tombstoneMsMa
   }
 
   public Hold from(long firstOffset) {
-    return new Hold(firstOffset, ageMsMax, bytesMax, tombstoneMsMax);
+    return new Hold(firstOffset, ageMsMax, bytesMax, tombstoneMsMax, lacksSpace, purgedOffset);
   }
 
-  /// The same with a size limit of at most `bytes`.
-  public Hold within(long bytes) {
-    long lower = bytesMax < 0 ? bytes : Math.min(bytes, bytesMax);
-    return new Hold(offset, ageMsMax, lower, tombstoneMsMax);
+  public Hold lackingSpace(boolean lacks) {
+    return lacks == lacksSpace
+        ? this
+        : new Hold(offset, ageMsMax, bytesMax, tombstoneMsMax, lacks, purgedOffset);
+  }
+
+  /// The hold on records that only the disks can store. If it lacks space, it keeps at most
+  /// `keptBytes`.
+  public Hold onDisk(long keptBytes) {
+    long lower = bytesMax < 0 ? keptBytes : Math.min(keptBytes, bytesMax);
+    return lacksSpace
+        ? new Hold(offset, ageMsMax, lower, tombstoneMsMax, true, purgedOffset)
+        : this;
+  }
+
+  /// The same for a log whose tombstones before an offset count as removed.
+  public Hold purgedBefore(long endOffset) {
+    return new Hold(offset, ageMsMax, bytesMax, tombstoneMsMax, lacksSpace, endOffset);
   }
 
   /// Whether a reader still needs one of the records before an offset.
@@ -58,7 +85,7 @@ public record Hold(long offset, long ageMsMax, long bytesMax, long tombstoneMsMa
   ///
   /// @param horizonMs the batch's delete horizon
   public long tombstonesGoMs(long endOffset, long horizonMs) {
-    if (!covers(endOffset)) {
+    if (!covers(endOffset) || endOffset <= purgedOffset) {
       return horizonMs;
     }
     return tombstoneMsMax < 0 ? Long.MAX_VALUE : sum(horizonMs, tombstoneMsMax);

@@ -238,10 +238,8 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
   /// The legacy AlterConfigs resets each key that the request omits. But the topics of the schema
   /// registry and of the other services must keep their configs. Otherwise a tool that only sets
   /// `segment.ms` would switch off compaction, and retention would then delete the service's state.
-  /// Nor does such a tool know the hold that its table has got by default.
   private static boolean survivesReplacement(ConfigResource resource, String key) {
     return Configs.isClusterState(key)
-        || key.equals(Holds.OF_TABLE)
         || key.equals(StandbyState.SOURCE_TOPIC_ID)
         || key.equals(StandbyState.DIVERGENCE)
         || (resource.kind() == ConfigResource.Kind.TOPIC

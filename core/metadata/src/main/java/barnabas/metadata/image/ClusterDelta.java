@@ -8,6 +8,7 @@ import barnabas.metadata.schema.BrokerStateSet;
 import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.PartitionSet;
+import barnabas.metadata.schema.QueueHoldSet;
 import barnabas.metadata.schema.RemotePointerSet;
 import barnabas.metadata.schema.TopicCreated;
 import barnabas.metadata.schema.TopicDeleted;
@@ -31,7 +32,8 @@ import java.util.TreeSet;
 /// @param deletedTopics as they were in `before`; no partition of theirs is in `changedPartitions`
 /// @param changedPartitions new ones, and those whose state or remote pointer changed
 /// @param changedConfigs resources whose configs changed, also by a new default of
-///   `min.insync.replicas`; deleted topics are not among them
+///   `min.insync.replicas` or by a change of a topic's [QueueHolds]; deleted topics are not among
+///   them
 /// @param changedBrokers those that were registered, fenced, unfenced or removed
 public record ClusterDelta(
     long index,
@@ -173,6 +175,9 @@ public record ClusterDelta(
         brokers.add(set.brokerId());
       } else if (event instanceof RemotePointerSet set) {
         partitions.add(new PartitionId(set.topicId(), set.index()));
+      } else if (event instanceof QueueHoldSet set
+          && after.topic(set.topicId()) instanceof Topic topic) {
+        configs.add(ConfigResource.topic(topic.name()));
       }
     }
 
@@ -195,6 +200,11 @@ public record ClusterDelta(
         }
       }
       differing(before.configs(), after.configs(), configs);
+      for (Topic topic : after.topics().values()) {
+        if (!before.queueHolds().of(topic.id()).equals(after.queueHolds().of(topic.id()))) {
+          configs.add(ConfigResource.topic(topic.name()));
+        }
+      }
       differing(before.brokers(), after.brokers(), brokers);
     }
 

@@ -10,6 +10,7 @@ import barnabas.metadata.schema.FeatureSet;
 import barnabas.metadata.schema.LastGroupsSet;
 import barnabas.metadata.schema.OwnershipSet;
 import barnabas.metadata.schema.PartitionSet;
+import barnabas.metadata.schema.QueueHoldSet;
 import barnabas.metadata.schema.RemotePointerSet;
 import barnabas.metadata.schema.RemoteTopicDeleted;
 import barnabas.metadata.schema.ScramCredentialSet;
@@ -142,8 +143,11 @@ public final class Features {
   /// From this level on, SQL stores language version 5.
   public static final short SQL_LITERALS_LEVEL = 7;
 
+  /// From this level on, only leaders decide on [Holds], and queues hold their topics.
+  public static final short LEADER_HOLDS_LEVEL = 8;
+
   /// The highest level of [#BARNABAS_VERSION] that this release supports.
-  public static final short HIGHEST_LEVEL = 8;
+  public static final short HIGHEST_LEVEL = LEADER_HOLDS_LEVEL;
 
   /// The features that need [#GROUP_TYPES_LEVEL], and are enabled with it.
   private static final List<Feature> GROUP_TYPES =
@@ -312,6 +316,9 @@ public final class Features {
     if (event instanceof ConfigSet set
         && set.resourceType() == ConfigResource.Kind.CLIENT_METRICS.code()) {
       return TELEMETRY_LEVEL;
+    }
+    if (event instanceof QueueHoldSet) {
+      return LEADER_HOLDS_LEVEL;
     }
     if (event instanceof LastGroupsSet) {
       return LAST_GROUPS_LEVEL;

@@ -7,8 +7,11 @@ import barnabas.metadata.config.ConfigRange;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.Verdict;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// Resolves and validates a topic's *holds*: the groups for which its retention waits (ADR 45). A
@@ -32,16 +35,48 @@ public final class Holds {
     return "_barnabas_tables_" + topic;
   }
 
-  /// The ids of a topic's holds; empty if it has none.
+  /// The ids of a topic's holds: the groups that it names, its table's writer and its queues.
   public static List<String> of(ClusterImage image, String topic) {
     Map<String, String> own = image.configs(ConfigResource.topic(topic));
-    boolean ofTable = isTrue(own, OF_TABLE) && isTrue(own, TABLE);
-    if (!ofTable && !own.containsKey(GROUPS)) {
+    boolean ofTable = isTrue(own, TABLE) && (isTrue(own, OF_TABLE) || !own.containsKey(OF_TABLE));
+    Set<String> queues =
+        image.topic(topic) instanceof Topic known ? image.queueHolds().of(known.id()) : Set.of();
+    if ((!ofTable && !own.containsKey(GROUPS) && queues.isEmpty())
+        || !mayHave(topic)
+        || !Features.reached(image, Features.HOLDS_LEVEL)) {
       return List.of();
     }
-    return Stream.concat(named(own).stream(), Stream.ofNullable(ofTable ? tableGroup(topic) : null))
+    return Stream.of(named(own), ofTable ? List.of(tableGroup(topic)) : List.<String>of(), queues)
+        .flatMap(Collection::stream)
         .distinct()
         .toList();
+  }
+
+  /// The groups that a topic's config names as its holds.
+  public static List<String> named(ClusterImage image, String topic) {
+    return named(image.configs(ConfigResource.topic(topic)));
+  }
+
+  /// The topics that may have holds, some of them twice.
+  public static Stream<String> candidates(ClusterImage image) {
+    return Stream.concat(
+        image.configs().keySet().stream()
+            .filter(each -> each.kind() == ConfigResource.Kind.TOPIC)
+            .map(ConfigResource::name),
+        image.queueHolds().byTopic().keySet().stream()
+            .map(id -> Objects.requireNonNull(image.topic(id)).name()));
+  }
+
+  /// The topics whose holds a change of the metadata may have changed, some of them twice.
+  public static Stream<String> changedBy(ClusterDelta delta) {
+    if (!delta.before().features().equals(delta.after().features())) {
+      return Stream.concat(candidates(delta.before()), candidates(delta.after()));
+    }
+    return Stream.concat(
+        delta.changedConfigs().stream()
+            .filter(each -> each.kind() == ConfigResource.Kind.TOPIC)
+            .map(ConfigResource::name),
+        delta.deletedTopics().stream().map(Topic::name));
   }
 
   /// Whether a topic's or a broker's key belongs to holds.
@@ -49,14 +84,14 @@ public final class Holds {
     return name.startsWith("retention.hold") || name.startsWith("log.retention.hold");
   }
 
-  /// Lets a table that a change of configs begins hold its topic, unless the configs say otherwise.
-  /// A table from before holds existed keeps the retention that its owner has chosen.
+  /// Stores the default hold of a new table while the cluster may have brokers of release 0.5,
+  /// which know no such default.
   public static void addForNewTable(
       ClusterImage image, String topic, Map<String, String> before, Map<String, String> after) {
     if (isTrue(after, TABLE)
         && !isTrue(before, TABLE)
         && mayHave(topic)
-        && Features.reached(image, Features.HOLDS_LEVEL)) {
+        && Features.level(image, Features.BARNABAS_VERSION) == Features.HOLDS_LEVEL) {
       after.putIfAbsent(OF_TABLE, "true");
     }
   }

@@ -55,7 +55,7 @@ class EventCodecTest {
         assertThat(itDoesNotFit).hasMessageNotContaining("no handler for the event");
       }
     }
-    assertThat(Event.class.getPermittedSubclasses()).hasSize(21);
+    assertThat(Event.class.getPermittedSubclasses()).hasSize(22);
   }
 
   @Test

@@ -3,6 +3,7 @@ package barnabas.replica.common;
 import barnabas.log.PartitionLog;
 import barnabas.log.retention.Hold;
 import barnabas.metadata.image.PartitionId;
+import barnabas.replica.model.HoldState;
 import barnabas.replica.model.Leadership;
 import barnabas.replica.model.PartitionCounts;
 import barnabas.replica.model.PartitionListener;
@@ -34,8 +35,21 @@ public interface LocalReplica {
 
   PartitionCounts counts();
 
-  /// The records that the topic's holds keep, as far as this replica knows their positions.
+  /// The records that retention and compaction must keep for the topic's holds.
   Hold hold();
+
+  /// Null if the topic has had no holds since this replica was opened.
+  @Nullable HoldState holds();
+
+  /// See [HoldState#revocations].
+  default int holdRevocations() {
+    return holds() instanceof HoldState state ? state.revocations() : -1;
+  }
+
+  /// See `LogListener.beginRemoval`.
+  default Runnable beginRemoval() {
+    return holds() instanceof HoldState state ? state.beginRemoval() : () -> {};
+  }
 
   /// The log; null until it is open, and after it has failed.
   @Nullable PartitionLog log();

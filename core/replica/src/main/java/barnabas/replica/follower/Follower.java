@@ -69,6 +69,7 @@ public final class Follower {
   private boolean loading;
   private boolean awaitsRepeat;
   private boolean movingStart;
+  private boolean lacksSpace;
   private boolean stopped;
 
   Follower(
@@ -180,7 +181,7 @@ public final class Follower {
                 served,
                 damaged,
                 reportedMayPurge));
-    if (reads != null && reads.isServing()) {
+    if (lacksSpace || (reads != null && reads.isServing())) {
       reportSoon();
     }
   }
@@ -228,7 +229,16 @@ public final class Follower {
         wanted.isMetered(),
         wanted.takeGrant(),
         reads != null && reads.isServing(),
-        reads != null && reads.isWatched());
+        reads != null && reads.isWatched(),
+        lacksSpace);
+  }
+
+  /// Reports whether this replica's disk is nearly full, if that is news.
+  public void lackSpace(boolean lacks) {
+    if (lacks != lacksSpace) {
+      lacksSpace = lacks;
+      reportSoon();
+    }
   }
 
   /// Reports a new log start offset or safe offset to the leader.
@@ -484,6 +494,8 @@ public final class Follower {
         Outcome.of(
             _ -> {
               movingStart = false;
+              // The deletion may have freed enough. The next sweep finds out.
+              lacksSpace = false;
               replica.startMoved();
             },
             cause -> {

@@ -37,6 +37,8 @@ final class FollowerState {
   private int unreachableTicks;
   private boolean linkLost;
   private boolean mayPurge = true;
+  private boolean lacksSpace;
+  private boolean beganLater;
   private Match match = Match.NONE;
 
   /// A follower's ISR status. The high watermark waits for all but [#OUTSIDE].
@@ -144,6 +146,7 @@ final class FollowerState {
     if (epoch != brokerEpoch) {
       forgetLog();
       newestStream = -1;
+      lacksSpace = false;
     }
     brokerEpoch = epoch;
     active = unfenced;
@@ -175,6 +178,21 @@ final class FollowerState {
     return mayPurge;
   }
 
+  /// Whether its disk was nearly full at its last report. A full disk ends the reports, so this
+  /// outlasts the stream, but not the broker's process.
+  boolean lacksSpace() {
+    return active && lacksSpace;
+  }
+
+  /// Whether its log began after the leader's when its stream was opened, in a topic with holds.
+  boolean beganLater() {
+    return beganLater;
+  }
+
+  void beganLater(boolean later) {
+    beganLater = later;
+  }
+
   /// See [Followers#match].
   Match match() {
     return match;
@@ -193,10 +211,11 @@ final class FollowerState {
     unreachableTicks = silentTicks;
   }
 
-  void reported(long start, long safe) {
+  void reported(long start, long safe, boolean nearlyFull) {
     Invariant.check(stream != null, "a stream must be open to report progress", this);
     startOffset = start;
     safeOffset = safe;
+    lacksSpace = nearlyFull;
     if (safe >= targetOffset) {
       behindTicks = 0;
     }

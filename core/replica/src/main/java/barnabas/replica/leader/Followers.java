@@ -3,6 +3,7 @@ package barnabas.replica.leader;
 import barnabas.log.PartitionLog;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.readiness.Need;
+import barnabas.metadata.image.Features;
 import barnabas.replica.common.IsrRequests;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.LogComparison;
@@ -117,6 +118,17 @@ public final class Followers implements FollowerView, StreamAcceptor {
   /// Whether a follower may lack tombstones that this log has. Its configs may be stale.
   public boolean mayPurge() {
     return wasCompacted || all.stream().anyMatch(FollowerState::mayPurge);
+  }
+
+  /// Whether so many replicas' disks are nearly full that the others could not take writes alone. A
+  /// replica that is down counts as one with space, so that a restart deletes nothing.
+  public boolean lackSpace(boolean leaderLacks) {
+    if (!Features.reached(context.image(), Features.LEADER_HOLDS_LEVEL)) {
+      return leaderLacks;
+    }
+    long withSpace =
+        all.stream().filter(each -> !each.lacksSpace()).count() + (leaderLacks ? 0 : 1);
+    return withSpace < commits.leadership().minIsr(replica.settings().leader().inSyncReplicasMin());
   }
 
   public ReplicaStarts reviewStarts() {
@@ -234,7 +246,9 @@ public final class Followers implements FollowerView, StreamAcceptor {
   }
 
   private boolean mustCopyAgain(FollowerState follower, Poll.Open position) {
-    return mayDifferByCompaction(position) && !position.resumes() && !isr.mayBeElected(follower);
+    return ((mayDifferByCompaction(position) && !position.resumes())
+            || isr.lacksHeldRecords(position.startOffset()))
+        && !isr.mayBeElected(follower);
   }
 
   /// A log that a follower discards may be the only intact copy, so this log is verified and
@@ -318,6 +332,9 @@ public final class Followers implements FollowerView, StreamAcceptor {
       log.suspect(position.endOffset());
     }
     follower.lastEpoch(position.lastEpoch());
+    follower.beganLater(
+        !replica.settings().holds().groups().isEmpty()
+            && position.startOffset() > log.startOffset());
     follower.served(stream, log.writtenOffset());
     stream.serve(new Source(follower));
   }
@@ -369,7 +386,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
     eachStream(SenderStream::end);
   }
 
-  private void reviewIsr() {
+  public void reviewIsr() {
     isr.review();
   }
 
@@ -464,10 +481,10 @@ public final class Followers implements FollowerView, StreamAcceptor {
     }
 
     @Override
-    public void reported(long startOffset, long safeOffset) {
+    public void reported(long startOffset, long safeOffset, boolean lacksSpace) {
       Invariant.ordered(
           safeOffset, log.endOffset(), "a follower must not be ahead of its leader", log.id());
-      follower.reported(startOffset, safeOffset);
+      follower.reported(startOffset, safeOffset, lacksSpace);
       isr.consider(follower);
       commits.advance();
     }

@@ -2,11 +2,13 @@ package barnabas.replica.leader;
 
 import barnabas.log.PartitionLog;
 import barnabas.metadata.command.AlterIsr;
+import barnabas.metadata.image.Features;
 import barnabas.replica.common.IsrRequests;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.ReplicationContext;
 import barnabas.replica.common.Tiers;
 import barnabas.replica.leader.FollowerState.IsrStatus;
+import barnabas.replica.model.HoldState;
 import barnabas.replica.model.Leadership;
 import barnabas.replica.model.ReplicaStarts;
 import barnabas.replica.schema.Delivery;
@@ -171,12 +173,25 @@ final class IsrPolicy implements IsrRequests.Proposer {
         || commits.leadership().doubtful().contains(follower.brokerId());
   }
 
-  /// See [TailCopy#lacksStart].
+  /// Whether a follower lacks records that it must copy again: those that the store no longer keeps
+  /// for it ([TailCopy#lacksStart]), or held ones.
   private boolean lacksStart(FollowerState follower) {
+    if (follower.stream() == null) {
+      return false;
+    }
     return replica.isTiered()
-        && follower.stream() != null
-        && new TailCopy(Tiers.of(replica, log))
-            .lacksStart(follower.startOffset(), follower.lastEpoch());
+        ? new TailCopy(Tiers.of(replica, log))
+            .lacksStart(follower.startOffset(), follower.lastEpoch())
+        : follower.beganLater() && lacksHeldRecords(follower.startOffset());
+  }
+
+  /// Whether a log that begins at an offset lacks records that this leader holds. A former leader
+  /// may have deleted them just before it failed, and a group may have moved back since.
+  boolean lacksHeldRecords(long startOffset) {
+    return startOffset > log.startOffset()
+        && replica.hold().covers(startOffset)
+        && !replica.isTiered()
+        && Features.reached(context.image(), Features.LEADER_HOLDS_LEVEL);
   }
 
   /// Where the replicas' logs begin. Also reviews the ISR, which depends on that once tiering is
@@ -202,11 +217,13 @@ final class IsrPolicy implements IsrRequests.Proposer {
         least, allKnown, completeMax, allKnown && canSpareOne() ? earliest : -1);
   }
 
-  /// Whether a member must leave, to copy the records that the store is about to lose. One replica
-  /// does so at a time, and only if writes go on without it.
+  /// Whether a member must leave, to copy the records that it lacks. One replica does so at a time,
+  /// and only if writes go on without it.
   private boolean mustCopyAgain(FollowerState member) {
     return lacksStart(member)
-        && Tiers.of(replica, log).isEnding()
+        && (replica.isTiered()
+            ? Tiers.of(replica, log).isEnding()
+            : replica.holds() instanceof HoldState holds && holds.isPolled())
         && canSpareOne()
         && member == followers.stream().filter(this::lacksStart).findFirst().orElseThrow();
   }
@@ -252,7 +269,7 @@ final class IsrPolicy implements IsrRequests.Proposer {
     if (follower.status() == IsrStatus.PROPOSED) {
       return "has caught up; requesting to add it to the ISR";
     } else if (keepsUp(follower)) {
-      return "lacks records that tiering no longer keeps; requesting to remove it from the ISR while it copies them";
+      return "lacks the oldest records; requesting to remove it from the ISR while it copies them";
     }
     return follower.isUnreachable()
         ? "is not connected; requesting to remove it from the ISR"

@@ -21,6 +21,9 @@ public final class HoldPosition {
 
   private @Nullable KnownEnd knownEnd;
 
+  /// [HoldState#revocations] at the last poll.
+  int revocations = -1;
+
   /// The offsets of a replica's log.
   ///
   /// @param purged the end of the removed tombstones

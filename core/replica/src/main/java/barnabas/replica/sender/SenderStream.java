@@ -34,6 +34,7 @@ public final class SenderStream {
   private long safeOffset;
   private boolean serving;
   private boolean watched;
+  private boolean lacksSpace;
   private long nextOffset;
   private @Nullable StreamSource source;
   private boolean reading;
@@ -100,6 +101,7 @@ public final class SenderStream {
     safeOffset = report.safeOffset();
     serving = report.serving();
     watched = report.watched();
+    lacksSpace = report.lacksSpace();
     if ((credit != null || report.metered() || report.grantBytes() > 0) && credit().take(report)) {
       resume();
     }
@@ -298,7 +300,7 @@ public final class SenderStream {
 
   private void count() {
     if (source != null) {
-      source.reported(startOffset, Math.min(safeOffset, nextOffset));
+      source.reported(startOffset, Math.min(safeOffset, nextOffset), lacksSpace);
     }
   }
 }

@@ -18,7 +18,8 @@ public interface StreamSource {
   /// Adds the leader's current offsets to records that were read.
   Delivery.Part part(long stream, int batchEpoch, Payload records);
 
-  void reported(long startOffset, long safeOffset);
+  /// @param lacksSpace whether the follower's disk is nearly full
+  void reported(long startOffset, long safeOffset, boolean lacksSpace);
 
   void readFailed(long offset);
 

@@ -137,6 +137,7 @@ final class Compactions {
     final RemoteCompaction work;
     private final LocalReplica replica;
     private final int leaderEpoch;
+    private final int holdRevocations;
     private final CompactionConfig config;
     private final RemotePointer.Summary began;
     private final long beganMs = context.nowMs();
@@ -148,6 +149,7 @@ final class Compactions {
     private Pass(LocalReplica replica) {
       this.replica = replica;
       this.leaderEpoch = replica.leadership().leaderEpoch();
+      this.holdRevocations = replica.holdRevocations();
       this.config = config(replica);
       this.began = replica.leadership().remote().manifest();
       var limits =
@@ -211,6 +213,7 @@ final class Compactions {
       return !over
           && isCompacted(replica)
           && replica.leadership().leaderEpoch() == leaderEpoch
+          && replica.holdRevocations() == holdRevocations
           && config.equals(config(replica));
     }
   }

@@ -51,8 +51,10 @@ abstract sealed class TierJob
   final int leaderEpoch;
   final long startOffset;
   final boolean leading;
+  private final int holdRevocations;
 
   private final Consumer<@Nullable IOException> ended;
+  private Runnable endRemoval = () -> {};
 
   TierJob(Setup setup) {
     this.context = setup.context();
@@ -66,6 +68,7 @@ abstract sealed class TierJob
     this.leaderEpoch = replica.leadership().leaderEpoch();
     this.startOffset = policy.tiers().startOffset();
     this.leading = replica.isLeading();
+    this.holdRevocations = replica.holdRevocations();
   }
 
   /// Begins the job. Each path through a job calls [#end] once.
@@ -125,6 +128,24 @@ abstract sealed class TierJob
   }
 
   final void commit(RemoteLog base, RemoteLog next) {
+    if (removesRecords(base, next)) {
+      if (replica.holdRevocations() != holdRevocations) {
+        end(null);
+        return;
+      }
+      endRemoval = replica.beginRemoval();
+    }
+    submit(base, next);
+  }
+
+  private boolean removesRecords(RemoteLog base, RemoteLog next) {
+    RemotePointer.Summary before = base.summary();
+    RemotePointer.Summary after = next.summary();
+    return after.startOffset() > startOffset
+        || after.compaction().purgedOffset() > before.compaction().purgedOffset();
+  }
+
+  private void submit(RemoteLog base, RemoteLog next) {
     if (!isCurrent()) {
       end(null);
       return;
@@ -154,7 +175,7 @@ abstract sealed class TierJob
 
   /// The unanswered request may still take effect.
   private void repeatCommit(RemoteLog base, RemoteLog next) {
-    context.loop().after(COMMIT_RETRY_MS, () -> commit(base, next));
+    context.loop().after(COMMIT_RETRY_MS, () -> submit(base, next));
   }
 
   private void committed(RemoteLog base, RemoteLog next) {
@@ -213,6 +234,7 @@ abstract sealed class TierJob
   }
 
   final void end(@Nullable IOException failure) {
+    endRemoval.run();
     release(isCurrent() ? failure : null);
     ended.accept(isCurrent() ? failure : null);
   }

@@ -67,7 +67,7 @@ record TierPolicy(Tiers tiers, long nowMs) {
   /// The end of the segments that have passed the total retention before their upload, as have all
   /// earlier records; -1 if there are none.
   long expiredOffset() {
-    RemoteRetention total = retention(tiers.log().endOffset(), local().holdOnDisk(tiers.hold()));
+    RemoteRetention total = retention(tiers.log().endOffset(), tiers.hold().onDisk(0));
     RemotePointer.Summary manifest = tiers.pointer().manifest();
     // An object without timestamps is as old as its upload.
     long newestMs =
@@ -104,7 +104,7 @@ record TierPolicy(Tiers tiers, long nowMs) {
   RemoteRetention retention(long endOffset) {
     Hold hold = tiers.hold();
     boolean blocks = !tiers.settings().copying() && hold.covers(endOffset) && hasExpiredBacklog();
-    return retention(endOffset, blocks ? local().holdOnDisk(hold) : hold);
+    return retention(endOffset, blocks ? hold.onDisk(0) : hold);
   }
 
   private boolean hasExpiredBacklog() {

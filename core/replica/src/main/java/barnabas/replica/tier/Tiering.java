@@ -298,11 +298,13 @@ public final class Tiering {
     long start = tiers.startOffset();
     long end = new TierPolicy(tiers, context.nowMs()).expiredOffset();
     if (end > start && tryBegin(replica, Operation.EXPIRING_BACKLOG)) {
+      Runnable endRemoval = replica.beginRemoval();
       deleteBefore(
           replica,
           end,
           code -> {
             end(replica, Operation.EXPIRING_BACKLOG);
+            endRemoval.run();
             if (code == ErrorCode.NONE) {
               LOG.info(
                   "{}: retention deletes offsets {} to {} before all are uploaded",
