@@ -1,5 +1,6 @@
 package barnabas.sim;
 
+import barnabas.metadata.image.Holds;
 import barnabas.sim.generator.ScenarioGenerator;
 import barnabas.sim.history.LogLines;
 import barnabas.sim.mutant.KillTable;
@@ -44,6 +45,8 @@ public final class Main {
              barnabas sim --clusters COUNT [SEED]
                                           the same with clusters that have a random subset
                                           of all features and faults: from 7000000000
+             barnabas sim --holds COUNT [SEED]
+                                          the same with those of these seeds that have holds
              barnabas sim --fail-overs COUNT [SEED]
                                           the same with plain clusters: from 2000000000
              barnabas sim --hours COUNT [SEED]
@@ -93,6 +96,7 @@ public final class Main {
             case "--spread" -> spread(rest, Seeds::alone);
             case "--transactions" -> spread(rest, Seeds.TRANSACTIONS::spread);
             case "--clusters" -> spread(rest, Seeds.MIXED::spread);
+            case "--holds" -> spread(rest, Main::withHolds, false);
             case "--fail-overs" -> spread(rest, Seeds.CLUSTERS::spread);
             case "--hours" -> spread(rest, Seeds.HOURS::spread);
             case "--operations" -> spread(rest, Seeds.OPERATIONS::spread);
@@ -116,7 +120,7 @@ public final class Main {
     }
     long end = first + Integer.parseInt(count.getFirst());
     out.printf("seeds %d to %d%n", first, end - 1);
-    return many(LongStream.range(first, end));
+    return many(LongStream.range(first, end), true);
   }
 
   private int controller(List<String> partitions) {
@@ -185,17 +189,35 @@ public final class Main {
     return Math.floorMod(System.nanoTime(), 2 * Seeds.RANGE);
   }
 
+  private static LongStream withHolds(long from, int count) {
+    return LongStream.of(
+        Seeds.MIXED
+            .spread(from, Integer.MAX_VALUE)
+            .filter(
+                seed ->
+                    ScenarioGenerator.generate(seed).topics().stream()
+                        .anyMatch(topic -> topic.configs().containsKey(Holds.GROUPS)))
+            .limit(count)
+            .toArray());
+  }
+
   private int spread(List<String> arguments, BiFunction<Long, Integer, LongStream> seeds) {
+    return spread(arguments, seeds, true);
+  }
+
+  /// @param wholeRange whether the seeds stand for their range, and so must reach all its coverage
+  private int spread(
+      List<String> arguments, BiFunction<Long, Integer, LongStream> seeds, boolean wholeRange) {
     if (arguments.isEmpty()) {
       return usage();
     }
     int count = Integer.parseInt(arguments.getFirst());
     long from = arguments.size() == 1 ? seedFromClock() : Long.parseLong(arguments.getLast());
     out.printf("%d seeds spread over their range, derived from %d%n", count, from);
-    return many(seeds.apply(from, count));
+    return many(seeds.apply(from, count), wholeRange);
   }
 
-  private int many(LongStream seeds) {
+  private int many(LongStream seeds, boolean wholeRange) {
     RunStatistics tally = new RunStatistics();
     Set<Long> broken = new ConcurrentSkipListSet<>();
     long beganNanos = System.nanoTime();
@@ -224,7 +246,7 @@ public final class Main {
       out.println("the simulator itself has failed with these seeds: " + broken);
       return 1;
     }
-    return metAll ? 0 : 1;
+    return metAll || !wholeRange ? 0 : 1;
   }
 
   /// A bug of the simulator fails its seed, and the other seeds still run.

@@ -16,6 +16,9 @@ import java.util.TreeMap;
 /// Checks that a group's committed offset behaves as a register. OffsetFetch returns the last
 /// commit that was acknowledged before the request, or one that is concurrent or has an unknown
 /// outcome. The offset never goes back by itself, and a rejected commit has no effect.
+///
+/// A hold without a commit gets the log start offset, and a hold may be moved past offsets that
+/// have nothing to read.
 public final class CommittedOffsets implements Checker {
   private static final String PROMISE = "committed offsets never regress";
   private static final long NEVER = Long.MAX_VALUE;
@@ -30,6 +33,12 @@ public final class CommittedOffsets implements Checker {
   private final Set<String> transactional = new HashSet<>();
 
   private long nowNanos;
+
+  private final Topics topics;
+
+  public CommittedOffsets(Topics topics) {
+    this.topics = topics;
+  }
 
   @Override
   public void exchanged(Exchange exchange) {
@@ -141,14 +150,24 @@ public final class CommittedOffsets implements Checker {
   /// Checks that a fetch sent at `askedNanos` may return this offset.
   private void check(String group, TopicPartition name, long offset, long askedNanos) {
     List<Write> writes = writes(group, name);
-    boolean legal =
-        offset == NONE
-            ? writes.stream().noneMatch(write -> write.sure && write.doneNanos < askedNanos)
-            : writes.stream()
-                .anyMatch(
-                    write ->
-                        write.offset == offset
-                            && writes.stream().noneMatch(w -> hides(w, write, askedNanos)));
+    boolean mayHaveNone =
+        writes.stream().noneMatch(write -> write.sure && write.doneNanos < askedNanos);
+    long below =
+        writes.stream()
+            .filter(write -> write.offset <= offset)
+            .filter(write -> writes.stream().noneMatch(w -> hides(w, write, askedNanos)))
+            .mapToLong(Write::offset)
+            .max()
+            .orElse(NONE);
+    boolean legal = offset == NONE ? mayHaveNone : below == offset;
+    if (!legal && offset != NONE && topics.holds().isHold(name.topic(), group)) {
+      legal = mayHaveNone && offset <= topics.holds().highestStart(name);
+      if (!legal && below != NONE) {
+        String how = "group %s was moved from %d to %d in %s".formatted(group, below, offset, name);
+        HoldsAreKept.requireUnreadable(topics, new HoldModel.Passed(name, below, offset, how));
+        return;
+      }
+    }
     if (!legal && !transactional.contains(group)) {
       throw new Violation(
           PROMISE,

@@ -20,9 +20,6 @@ public final class TopicModel {
   private final Map<Integer, Long> startAsked = new TreeMap<>();
   private final Map<Integer, NavigableMap<Long, Long>> rotten = new TreeMap<>();
 
-  /// For each of the topic's holds, the highest offset that it has sent for each partition.
-  private final Map<String, Map<Integer, Long>> holds = new TreeMap<>();
-
   /// @param durable whether acknowledged records are synced; if not, a power cut may lose them
   /// @param expires whether retention may delete its records
   public TopicModel(boolean durable, boolean expires) {
@@ -57,6 +54,10 @@ public final class TopicModel {
     transactional = true;
   }
 
+  public boolean hasTransactions() {
+    return transactional;
+  }
+
   /// Whether readers may find nothing at some offsets: compacted or aborted records, or markers.
   public boolean hasGaps() {
     return compacted || transactional;
@@ -78,24 +79,6 @@ public final class TopicModel {
   /// Records a request to delete a partition's records before an offset.
   public void askStart(int partition, long offset) {
     startAsked.merge(partition, offset, Math::max);
-  }
-
-  public void addHold(String group) {
-    holds.put(group, new TreeMap<>());
-  }
-
-  void askCommit(String group, int partition, long offset) {
-    if (holds.get(group) instanceof Map<Integer, Long> offsets) {
-      offsets.merge(partition, offset, Math::max);
-    }
-  }
-
-  /// The first offset that a hold may not have passed; `Long.MAX_VALUE` without holds.
-  long heldOffset(int partition) {
-    return holds.values().stream()
-        .mapToLong(offsets -> offsets.getOrDefault(partition, 0L))
-        .min()
-        .orElse(Long.MAX_VALUE);
   }
 
   /// Whether any partition may lose unread records.

@@ -14,10 +14,15 @@ public final class Topics {
   private final Map<String, TopicModel> facts = new TreeMap<>();
   private final Set<String> repeating = new TreeSet<>();
   private final Set<String> lateCreations = new TreeSet<>();
+  private final HoldModel holds = new HoldModel();
   private boolean clockWrong;
   private boolean replicated;
   private final Set<String> expiring = new TreeSet<>();
   private @Nullable Expiry expiry;
+
+  public HoldModel holds() {
+    return holds;
+  }
 
   /// Records that partitions are replicated. Each replica deletes and compacts at its own time, and
   /// a new leader may not know the latest high watermark yet.

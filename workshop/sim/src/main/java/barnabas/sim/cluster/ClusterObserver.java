@@ -73,12 +73,15 @@ public final class ClusterObserver {
     this.nodes = List.copyOf(nodes);
     this.bucket = new BucketObserver(world, chronicle, history, store, this);
     this.replicas =
-        new ReplicaObserver(world, leaders, history, bucket, this::image, this::hadFullDisk);
+        new ReplicaObserver(world, leaders, history, bucket, this::image, this::mayGiveWay);
     this.configs = nodes.getFirst().configs();
   }
 
-  private boolean hadFullDisk() {
-    return nodes.stream().anyMatch(each -> each.faults().wasFilled());
+  /// Holds give way once fewer replicas have space than writes need. The full disks may have been
+  /// those of former replicas.
+  private boolean mayGiveWay(String topic, PartitionState partition) {
+    long full = nodes.stream().filter(each -> each.faults().wasFilled()).count();
+    return full > partition.target().size() - inSyncMin(topic, partition);
   }
 
   /// Watches every process from now on.

@@ -32,7 +32,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -43,13 +43,14 @@ public final class ReplicaObserver {
   private final OneLeader leaders;
   private final Losses losses;
   private final Topics topics;
-  private final BooleanSupplier hadFullDisk;
+  private final BiPredicate<String, PartitionState> mayGiveWay;
   private final BucketObserver bucket;
   private final Supplier<ClusterImage> image;
   private final Map<PartitionId, SortedMap<Integer, Replica>> replicas = new HashMap<>();
   private final Map<PartitionId, CommittedIsSynced> commits = new HashMap<>();
 
   private final Map<TopicPartition, Long> highestStarts = new HashMap<>();
+  private final Map<TopicPartition, Long> leadersStarts = new HashMap<>();
 
   /// The partitions whose eligible replicas are still those of a survivor's metadata, which may be
   /// out of date. They have no leader or, before level 6, commit no new record.
@@ -59,16 +60,17 @@ public final class ReplicaObserver {
   private final Set<PartitionId> elected = new LinkedHashSet<>();
 
   /// @param image gives the newest
-  /// @param hadFullDisk tells whether holds may have given way
+  /// @param mayGiveWay tells whether the holds of a topic's partition may have given way
   ReplicaObserver(
       SimWorld world,
       OneLeader leaders,
       History history,
       BucketObserver bucket,
       Supplier<ClusterImage> image,
-      BooleanSupplier hadFullDisk) {
+      BiPredicate<String, PartitionState> mayGiveWay) {
     this.topics = history.topics();
-    this.hadFullDisk = hadFullDisk;
+    this.mayGiveWay = mayGiveWay;
+    topics.holds().observeBy(this::pollAll);
     this.bucket = bucket;
     this.losses = history.losses();
     this.world = world;
@@ -159,6 +161,7 @@ public final class ReplicaObserver {
 
   void electedUncleanly(PartitionId id, String name, int leaderEpoch) {
     elected.add(id);
+    topics.holds().loseCommits();
     commits.computeIfAbsent(id, _ -> new CommittedIsSynced(name)).electedUncleanly(leaderEpoch);
     of(id).values().forEach(replica -> replica.inSyncOffset = 0);
   }
@@ -267,13 +270,26 @@ public final class ReplicaObserver {
         log = partition.log();
       }
       long start = log == null ? 0 : bucket.deletedBefore(id, log.startOffset());
-      if (start > highestStarts.getOrDefault(topicPartition(), 0L)) {
-        highestStarts.put(topicPartition(), start);
-        if (!hadFullDisk.getAsBoolean() && HoldsAreKept.check(topics, topicPartition(), start)) {
+      PartitionState state = image.get().partition(id);
+      observeStart(highestStarts, start, state, false);
+      if (state != null
+          && of(id).get(state.leader()) == this
+          && partition.leadership().leaderEpoch() == state.leaderEpoch()) {
+        observeStart(leadersStarts, start, state, true);
+      }
+      return log;
+    }
+
+    private void observeStart(
+        Map<TopicPartition, Long> seen, long start, @Nullable PartitionState state, boolean leads) {
+      long before = seen.getOrDefault(topicPartition(), 0L);
+      if (start > before) {
+        seen.put(topicPartition(), start);
+        boolean givesWay = state == null || mayGiveWay.test(partition.topic(), state);
+        if (HoldsAreKept.check(topics, topicPartition(), before, start, leads, givesWay)) {
           world.count(CoveragePoint.HOLD_RELEASED.description());
         }
       }
-      return log;
     }
 
     TopicPartition topicPartition() {

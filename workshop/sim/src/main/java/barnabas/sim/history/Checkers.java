@@ -9,6 +9,7 @@ import barnabas.sim.check.CompactionKeeps;
 import barnabas.sim.check.DamageIsNotServed;
 import barnabas.sim.check.EpochsRise;
 import barnabas.sim.check.GroupsMissNothing;
+import barnabas.sim.check.HoldsAreKept;
 import barnabas.sim.check.MembersStay;
 import barnabas.sim.check.MetadataIsKept;
 import barnabas.sim.check.NoDuplicates;
@@ -52,7 +53,8 @@ public final class Checkers {
             new DamageIsNotServed(topics),
             new CompactionKeeps(topics),
             new AnswersInOrder(),
-            new CommittedOffsets(),
+            new CommittedOffsets(topics),
+            new HoldsAreKept(topics),
             new GroupsMissNothing(topics),
             new MetadataIsKept(),
             new StateSurvivesRestart(topics));

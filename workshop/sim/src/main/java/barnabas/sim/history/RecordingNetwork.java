@@ -1,7 +1,6 @@
 package barnabas.sim.history;
 
 import barnabas.sim.check.Exchange;
-import barnabas.sim.check.HoldsAreKept;
 import barnabas.sim.check.Violation;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
@@ -227,7 +226,7 @@ public final class RecordingNetwork implements Network {
       }
       if (body instanceof OffsetCommitRequest commit) {
         lines.formerCommits.left(commit);
-        HoldsAreKept.sent(lines.history.topics(), commit);
+        lines.history.topics().holds().exchanged(exchange(request, body, null));
       }
       if (!(body instanceof ProduceRequest produce && produce.acks() == 0)) {
         asked.add(request);
@@ -251,6 +250,7 @@ public final class RecordingNetwork implements Network {
           request.api,
           () -> "%s < %s %s".formatted(client, request.words(), TraceFormat.of(response)));
       lines.history.exchanged(exchange(request, body, response));
+      lines.history.topics().holds().exchanged(exchange(request, body, response));
       ResponseCoverage.count(world, response);
       if (response instanceof ProduceResponse produced) {
         countBatches(produced);

@@ -22,6 +22,9 @@ final class MixedSafeguards {
                 leavesOut("log.cache.CommitSync", "performAll", "sync", null)),
             late("keep the records of a hold", gives("log.retention.Hold", "keeps", 0)),
             late(
+                "revoke a hold's offset before a lower one is acknowledged",
+                gives("coordinator.hold.HeldOffsets$Released", "exceeds", 0)),
+            late(
                 "validate a consumer's position",
                 gives("client.FetchPosition", "epochToValidate", -1)),
             late(

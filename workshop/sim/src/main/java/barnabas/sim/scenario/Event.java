@@ -342,6 +342,10 @@ public sealed interface Event {
   /// An admin client commits offsets for a group without members.
   record Commit(int broker, String group, String topic, long offset) implements ClientAction {}
 
+  /// An operator puts a group without members so many offsets before a partition's end.
+  record MoveHold(int broker, String group, String topic, int partition, int behindEnd)
+      implements ClientAction {}
+
   /// A topic is created.
   record CreateTopic(Scenario.Topic topic) implements ClientAction {}
 

@@ -68,7 +68,7 @@ final class AdminClient extends Client {
             facts.compacts(topic.tombstonesStay());
           }
           ConfigRange.elements(topic.configs().getOrDefault(Holds.GROUPS, ""))
-              .forEach(facts::addHold);
+              .forEach(group -> stage.history().topics().holds().add(topic.name(), group));
           admin.createTopic(
               topic.name(),
               topic.partitions(),
@@ -125,6 +125,35 @@ final class AdminClient extends Client {
                     group,
                     Map.of(new TopicPartition(topic, 0), CommittedOffset.of(offset)),
                     whatever()));
+  }
+
+  /// Commits an offset some way before a partition's end, but not before its start.
+  void moveHold(String group, String topic, int partition, int behindEnd) {
+    var place = new OnePartition(topic, partition);
+    enqueue(
+        () ->
+            raw.call(
+                place.offset(OnePartition.EARLIEST),
+                LIST_OFFSETS_VERSION,
+                first ->
+                    raw.call(
+                        place.offset(OnePartition.LATEST),
+                        LIST_OFFSETS_VERSION,
+                        last -> {
+                          if (end(first) < 0 || end(last) < 0) {
+                            done();
+                            return;
+                          }
+                          long offset = Math.max(end(first), end(last) - behindEnd);
+                          admin
+                              .groups()
+                              .commit(
+                                  group,
+                                  Map.of(
+                                      new TopicPartition(topic, partition),
+                                      CommittedOffset.of(offset)),
+                                  whatever());
+                        })));
   }
 
   /// Deletes records up to a share of what a partition holds.

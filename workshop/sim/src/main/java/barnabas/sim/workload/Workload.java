@@ -95,6 +95,8 @@ public final class Workload {
           admins.get(broker).trim(topic, partition, percent);
       case Event.Configure(int broker, String topic, String key, String value) ->
           admins.get(broker).configure(topic, key, value);
+      case Event.MoveHold(int broker, String group, String topic, int partition, int behindEnd) ->
+          admins.get(broker).moveHold(group, topic, partition, behindEnd);
       case Event.Commit(int broker, String group, String topic, long offset) ->
           admins.get(broker).commit(group, topic, offset);
     }

@@ -5,7 +5,7 @@ import java.util.List;
 
 final class CommittedOffsetsTest extends CheckerTest {
   CommittedOffsetsTest() {
-    super("committed offsets never regress", _ -> new CommittedOffsets());
+    super("committed offsets never regress", CommittedOffsets::new);
   }
 
   @Override
