@@ -19,8 +19,6 @@ import barnabas.replica.schema.Poll;
 import barnabas.replica.sender.ReplicationSenders;
 import barnabas.replica.sender.SenderStream;
 import barnabas.replica.sender.StreamAcceptor;
-import barnabas.replica.sender.StreamSource;
-import barnabas.wire.Payload;
 import barnabas.world.Invariant;
 import java.util.ArrayList;
 import java.util.List;
@@ -336,7 +334,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
         !replica.settings().holds().groups().isEmpty()
             && position.startOffset() > log.startOffset());
     follower.served(stream, log.writtenOffset());
-    stream.serve(new Source(follower));
+    stream.serve(new FollowerSource(replica, log, commits, context, isr, this, follower));
   }
 
   /// Notifies the streams of a new log start offset or of new records.
@@ -404,7 +402,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
     return stream.followerEpoch() == follower.brokerEpoch();
   }
 
-  private long purgedOffset() {
+  long purgedOffset() {
     return Math.min(log.purgedOffset(), commits.highWatermark());
   }
 
@@ -438,75 +436,6 @@ public final class Followers implements FollowerView, StreamAcceptor {
       if (stream != null) {
         task.accept(stream);
       }
-    }
-  }
-
-  /// Connects one follower's stream to this leader.
-  private final class Source implements StreamSource {
-    private final FollowerState follower;
-
-    Source(FollowerState follower) {
-      this.follower = follower;
-    }
-
-    @Override
-    public LocalReplica replica() {
-      return replica;
-    }
-
-    @Override
-    public PartitionLog log() {
-      return log;
-    }
-
-    @Override
-    public boolean isAwaited() {
-      return follower.isAwaited();
-    }
-
-    @Override
-    public Delivery.Part part(long stream, int batchEpoch, Payload records) {
-      return new Delivery.Part(
-          stream,
-          replica.startOffset(log),
-          commits.highWatermark(),
-          log.endOffset(),
-          // Even a follower with stale configs must keep the tombstones of a tiered log.
-          replica.settings().tier().enabled() ? 0 : fullyReplicatedOffset(),
-          purgedOffset(),
-          batchEpoch,
-          records,
-          !follower.isAwaited() && context.isBusy(),
-          log.prefixVersion());
-    }
-
-    @Override
-    public void reported(long startOffset, long safeOffset, boolean lacksSpace) {
-      Invariant.ordered(
-          safeOffset, log.endOffset(), "a follower must not be ahead of its leader", log.id());
-      follower.reported(startOffset, safeOffset, lacksSpace);
-      isr.consider(follower);
-      commits.advance();
-    }
-
-    /// Committed records are repaired from another replica. Uncommitted ones would block the high
-    /// watermark forever, so the leader resigns.
-    @Override
-    public void readFailed(long offset) {
-      if (offset >= commits.highWatermark()) {
-        replica.degrade("records can't be read for followers");
-      }
-    }
-
-    @Override
-    public void linkLost(int silentTicks) {
-      follower.linkLost(silentTicks);
-    }
-
-    @Override
-    public void ended() {
-      follower.streamEnded();
-      replica.requestHealthCheck();
     }
   }
 }
