@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.application.Cluster;
 import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -55,8 +57,18 @@ class TieredTopicTest {
 
       assertThat(api.get("topics").toString()).containsPattern("\"remoteBytes\":35\\d{4}");
       assertThat(api.get("topics/old").toString()).contains("\"gets\":0");
-      assertThat(api.get("topics/old/records?order=oldest").toString())
-          .contains("\"offset\":0", "\"offset\":4");
+      // A page ends after a time, so the number of pages depends on the machine.
+      List<Long> offsets = new ArrayList<>();
+      JsonNode page = api.get("topics/old/records?order=oldest");
+      while (true) {
+        assertThat(page.path("records")).as("the records of %s", page).isNotEmpty();
+        page.path("records").forEach(each -> offsets.add(each.path("offset").asLong()));
+        if (page.path("remainingOffsets").asLong() == 0) {
+          break;
+        }
+        page = api.get("topics/old/records?order=oldest&cursor=" + page.path("cursor").asText());
+      }
+      assertThat(offsets).containsExactly(0L, 1L, 2L, 3L, 4L);
     }
   }
 }
