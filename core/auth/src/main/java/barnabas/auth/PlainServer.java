@@ -56,9 +56,11 @@ public record PlainServer(Map<String, Secret> passwords) implements ServerMechan
       then.accept(Unavailable.USERS_UNKNOWN);
     } else if (passwords.isEmpty()) {
       ScramUsers users = context.users();
-      context.check(() -> verdict(user, faultByScram(users, offered, user, password)), then);
+      context.check(() -> checkByScram(users, offered, user, password), then);
     } else {
-      then.accept(verdict(user, faultBySettings(user, password)));
+      then.accept(
+          verdict(
+              user, faultBySettings(user, password), new UsedPassword.Configured(user, password)));
     }
   }
 
@@ -70,7 +72,7 @@ public record PlainServer(Map<String, Secret> passwords) implements ServerMechan
   }
 
   /// Checks the user's strongest credential.
-  private static @Nullable String faultByScram(
+  private static Step checkByScram(
       ScramUsers users, Predicate<Scram> offered, String user, Secret password) {
     boolean strong =
         users.find(user, Scram.SHA_512) != null
@@ -82,12 +84,13 @@ public record PlainServer(Map<String, Secret> passwords) implements ServerMechan
     Account account = Account.of(users, user, scram);
     ScramCredential credential = account.credential();
     byte[] salted = scram.saltedPassword(password, credential.salt(), credential.iterations());
-    return account.fault(scram.clientKey(salted));
+    return verdict(
+        user, account.fault(scram.clientKey(salted)), new UsedPassword.Stored(user, credential));
   }
 
-  private static Step verdict(String user, @Nullable String fault) {
+  private static Step verdict(String user, @Nullable String fault, UsedPassword password) {
     return fault == null
-        ? new Accepted(Principal.user(user), new byte[0], Accepted.NEVER)
+        ? new Accepted(user, new byte[0], password)
         : new Refused(user, fault, INVALID);
   }
 }

@@ -150,7 +150,7 @@ public record ScramServer(Scram scram) implements ServerMechanism {
       }
       String signature = "v=" + ScramText.encode(scram.hmac(credential.serverKey(), authMessage));
       return token == null
-          ? new Accepted(Principal.user(user), signature.getBytes(UTF_8), Accepted.NEVER)
+          ? new Accepted(user, signature.getBytes(UTF_8), new UsedPassword.Stored(user, credential))
           : new Accepted(
               UserIdentity.withoutGroups(token.owner()),
               signature.getBytes(UTF_8),

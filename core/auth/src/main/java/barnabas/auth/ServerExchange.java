@@ -25,22 +25,28 @@ public interface ServerExchange {
   /// @param expiresAtMs wall-clock time at which its credential expires, or [#NEVER]
   /// @param tokenId the delegation token with which it authenticated, if any
   /// @param statesGroups whether the credential says which groups the user has, if any
+  /// @param password the one that was checked, if the mechanism has passwords
   record Accepted(
       UserIdentity identity,
       byte[] token,
       long expiresAtMs,
       @Nullable String tokenId,
-      boolean statesGroups)
+      boolean statesGroups,
+      @Nullable UsedPassword password)
       implements Step {
     public static final long NEVER = Long.MAX_VALUE;
 
     public Accepted(
         UserIdentity identity, byte[] token, long expiresAtMs, @Nullable String tokenId) {
-      this(identity, token, expiresAtMs, tokenId, !identity.groups().isEmpty());
+      this(identity, token, expiresAtMs, tokenId, !identity.groups().isEmpty(), null);
     }
 
     public Accepted(Principal principal, byte[] token, long expiresAtMs) {
       this(UserIdentity.withoutGroups(principal), token, expiresAtMs, null);
+    }
+
+    public Accepted(String user, byte[] token, UsedPassword password) {
+      this(UserIdentity.withoutGroups(Principal.user(user)), token, NEVER, null, false, password);
     }
 
     public Principal principal() {

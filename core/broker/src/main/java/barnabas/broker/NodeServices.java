@@ -265,6 +265,12 @@ final class NodeServices {
               new OpenSessions(),
               listenerLoops(shard, made.size(), load)));
     }
+    shard.onChange(
+        delta -> {
+          if (!delta.before().users().equals(delta.after().users())) {
+            made.forEach(each -> each.sessions().reviewLogins());
+          }
+        });
     return made;
   }
 

@@ -42,6 +42,25 @@ class CertificatePrincipalTest {
   }
 
   @Test
+  void aConnectionClosesWhenItsCertificateExpires() {
+    var security =
+        new ListenerSecurity(
+            SecurityProtocol.SSL,
+            List.of(),
+            PrincipalRules.DEFAULT,
+            ListenerSecurity.Limits.DEFAULT);
+    var nodes = new Nodes(new SimWorld(1), 1, 1, Map.of(), security, List.of());
+    open(
+        nodes,
+        new Certificate("CN=Alice", List.of(), List.of(), nodes.machine(1).wallMs() + 20_000));
+    assertThat(closed).isEmpty();
+
+    nodes.world.runFor(15_000);
+
+    assertThat(closed).containsExactly("its certificate has expired");
+  }
+
+  @Test
   void aCertificateDoesNotReplaceALogin() {
     Session session = open(new SaslNodes(1, 0, Map.of()).nodes, "CN=Alice");
 
@@ -50,20 +69,14 @@ class CertificatePrincipalTest {
   }
 
   private Session open(Nodes nodes, String subject) {
+    return open(nodes, subject == null ? null : new Certificate(subject));
+  }
+
+  private Session open(Nodes nodes, Certificate certificate) {
     Shard shard = nodes.node(1).shards().getFirst();
     Session session = new Session(nodes.node(1).services().listenerContexts(shard).getLast());
     var address = new Network.Address("client", 1);
-    shard
-        .loop()
-        .post(
-            () ->
-                session.opened(
-                    new Silent(
-                        address,
-                        address,
-                        subject == null ? null : new Certificate(subject),
-                        0,
-                        closed)));
+    shard.loop().post(() -> session.opened(new Silent(address, address, certificate, 0, closed)));
     nodes.world.runFor(11_000);
     return session;
   }

@@ -110,7 +110,6 @@ class DelegationTokensTest {
     Caller caller = as(login(token));
 
     assertThat(error(as(BOB), expire(token, -1))).isEqualTo(ErrorCode.NONE);
-    caller.send(MetadataRequest.DEFAULT, 12);
 
     cluster.assertShutOut(caller);
     assertThat(error(as(BOB), expire(token, -1))).isEqualTo(ErrorCode.DELEGATION_TOKEN_NOT_FOUND);
@@ -138,7 +137,7 @@ class DelegationTokensTest {
   }
 
   @Test
-  void theConnectionOfADeletedUserGetsNoToken() {
+  void theConnectionOfADeletedUserIsClosedBeforeItGetsAToken() {
     Caller alice = as(ALICE);
     var deletion =
         new AlterUserScramCredentialsRequest(
@@ -149,7 +148,7 @@ class DelegationTokensTest {
 
     assertThat(error(cluster.nodes.caller(1), deletion)).isEqualTo(ErrorCode.NONE);
 
-    assertThat(error(alice, CREATE)).isEqualTo(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
+    cluster.assertShutOut(alice);
   }
 
   @Test

@@ -42,22 +42,28 @@ final class SaslNodes {
 
   /// @param more mechanisms beside SCRAM-SHA-256 and PLAIN
   SaslNodes(int count, long reauthMs, Map<String, String> settings, ServerMechanism... more) {
-    List<ServerMechanism> mechanisms =
-        new ArrayList<>(List.of(new ScramServer(Scram.SHA_256), new PlainServer(Map.of())));
-    mechanisms.addAll(List.of(more));
-    var security =
-        new ListenerSecurity(
-            SecurityProtocol.SASL_PLAINTEXT,
-            mechanisms.stream()
-                .map(each -> new ListenerSecurity.EnabledMechanism(each, reauthMs))
-                .toList(),
-            PrincipalRules.DEFAULT,
-            ListenerSecurity.Limits.DEFAULT);
+    this(count, security(reauthMs, more), settings);
+  }
+
+  SaslNodes(int count, ListenerSecurity security, Map<String, String> settings) {
     ScramCredential credential = ALICE.credential(SALT, 4096);
     List<InitialUser> users =
         List.of(
             new InitialUser.Salted("alice", credential), new InitialUser.Salted("bob", credential));
     nodes = new Nodes(world, count, count, settings, security, users);
+  }
+
+  private static ListenerSecurity security(long reauthMs, ServerMechanism... more) {
+    List<ServerMechanism> mechanisms =
+        new ArrayList<>(List.of(new ScramServer(Scram.SHA_256), new PlainServer(Map.of())));
+    mechanisms.addAll(List.of(more));
+    return new ListenerSecurity(
+        SecurityProtocol.SASL_PLAINTEXT,
+        mechanisms.stream()
+            .map(each -> new ListenerSecurity.EnabledMechanism(each, reauthMs))
+            .toList(),
+        PrincipalRules.DEFAULT,
+        ListenerSecurity.Limits.DEFAULT);
   }
 
   Caller caller() {

@@ -7,8 +7,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.auth.InitialUser;
+import barnabas.auth.ListenerSecurity;
+import barnabas.auth.PlainClient;
+import barnabas.auth.PlainServer;
+import barnabas.auth.PrincipalRules;
 import barnabas.auth.Scram;
 import barnabas.auth.ScramClient;
+import barnabas.auth.SecurityProtocol;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.image.Users;
 import barnabas.wire.AlterUserScramCredentialsRequest;
@@ -18,13 +23,17 @@ import barnabas.wire.AlterUserScramCredentialsResponse;
 import barnabas.wire.DescribeUserScramCredentialsRequest;
 import barnabas.wire.DescribeUserScramCredentialsResponse;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.MetadataRequest;
 import barnabas.wire.SaslAuthenticateResponse;
 import barnabas.wire.SaslHandshakeResponse;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// SCRAM users from their creation to their deletion (KIP-554).
 class ScramUsersTest {
@@ -49,6 +58,63 @@ class ScramUsersTest {
     var carol = new ScramClient(Scram.SHA_256, "carol", PENCIL);
     assertThat(cluster.logIn(cluster.nodes.outsideCaller(lagging), carol).errorCode()).isZero();
     assertThat(saltOfNobody(cluster, follower)).isEqualTo(saltOfNobody(cluster, lagging));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SCRAM, removed", "SCRAM, changed", "PLAIN, removed", "PLAIN, changed"})
+  void aUsersConnectionsCloseWithItsPassword(String mechanism, String change) {
+    var cluster = new SaslNodes(3, 0, Map.of());
+    cluster.nodes.createTopic("t", 1);
+    Caller alice = cluster.nodes.outsideCaller(cluster.nodes.state("t", 0).leader());
+    cluster.logIn(alice, mechanism.equals("PLAIN") ? new PlainClient("alice", PENCIL) : ALICE);
+    Caller bob = cluster.caller();
+    cluster.logIn(bob, SaslNodes.BOB);
+    alice.send(OneNode.fetch("t", 0, 0).withMaxWaitMs(60_000).withMinBytes(1), 12);
+    cluster.world.runFor(100);
+
+    if (change.equals("removed")) {
+      alter(bob, List.of(), "alice");
+    } else {
+      alter(bob, List.of(CAROL.withName("alice").withSaltedPassword(ByteBuffer.allocate(32))));
+    }
+    cluster.nodes.produce("t", 0, "later");
+
+    cluster.assertShutOut(alice);
+    SaslNodes.assertServed(bob);
+  }
+
+  @Test
+  void aUserWhoRemovesItsOwnPasswordGetsThatAnswerAndNoOther() {
+    var broker = new SaslNodes(1, 0, Map.of());
+    Caller alice = broker.caller();
+    broker.logIn(alice, ALICE);
+
+    assertThat(alter(alice, List.of(), "alice")).containsExactly("alice NONE");
+    alice.send(MetadataRequest.DEFAULT, 12);
+
+    broker.assertShutOut(alice);
+  }
+
+  @Test
+  void aConnectionClosesWhenItsUserLeavesTheJaasSettings() {
+    var users = new AtomicReference<>(Map.of("dave", PENCIL, "erin", PENCIL));
+    var security =
+        new ListenerSecurity(
+            SecurityProtocol.SASL_PLAINTEXT,
+            () -> List.of(new ListenerSecurity.EnabledMechanism(new PlainServer(users.get()), 0)),
+            PrincipalRules.DEFAULT,
+            ListenerSecurity.Limits.DEFAULT);
+    var broker = new SaslNodes(1, security, Map.of());
+    Caller dave = broker.caller();
+    Caller erin = broker.caller();
+    broker.logIn(dave, new PlainClient("dave", PENCIL));
+    broker.logIn(erin, new PlainClient("erin", PENCIL));
+
+    users.set(Map.of("erin", PENCIL));
+    broker.world.runFor(5_000);
+
+    broker.assertShutOut(dave);
+    SaslNodes.assertServed(erin);
   }
 
   /// As librdkafka sends it.

@@ -9,10 +9,17 @@ import java.util.Locale;
 /// @param alternativeNames in the certificate's order, each with its type as OpenSSL prints it:
 ///   `DNS:a.example`, `IP:10.0.0.1`, `URI:spiffe://example/a`, `email:a@example`
 /// @param hosts the DNS names and addresses that it is valid for (RFC 2818, section 3.1)
-public record Certificate(String subject, List<String> alternativeNames, List<String> hosts) {
+/// @param expiresAtMs the end of its validity, in epoch milliseconds
+public record Certificate(
+    String subject, List<String> alternativeNames, List<String> hosts, long expiresAtMs) {
   public Certificate {
     alternativeNames = List.copyOf(alternativeNames);
     hosts = List.copyOf(hosts);
+  }
+
+  /// A certificate that does not expire.
+  public Certificate(String subject, List<String> alternativeNames, List<String> hosts) {
+    this(subject, alternativeNames, hosts, Long.MAX_VALUE);
   }
 
   /// A certificate that has only a subject.

@@ -93,8 +93,7 @@ public record UsersCommand(Terminal terminal) {
   }
 
   @Command(
-      description =
-          "Removes a user. Its ACLs remain, and so do its connections until they re-authenticate.",
+      description = "Removes a user, and closes its connections. Its ACLs remain.",
       footer = "  ./barnabas users remove alice")
   void remove(
       @Mixin ChangeOptions here,

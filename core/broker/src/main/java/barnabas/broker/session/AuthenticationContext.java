@@ -98,6 +98,10 @@ public final class AuthenticationContext {
     return token != null && !token.hasExpired(loop.wallMs());
   }
 
+  ScramUsers users() {
+    return users.get();
+  }
+
   boolean hasUser(String name) {
     return users.get().has(name);
   }

@@ -23,4 +23,14 @@ final class CertificateLogin {
       session.audit().loggedIn(session.who(named.toString(), ""), "SSL");
     }
   }
+
+  /// Closes the session once its certificate has expired.
+  static void review(Session session) {
+    if (session.login() == null
+        && session.connection != null
+        && session.connection.peerCertificate() instanceof Certificate certificate
+        && certificate.expiresAtMs() < session.listenerContext().loop().wallMs()) {
+      session.refuse("its certificate has expired");
+    }
+  }
 }

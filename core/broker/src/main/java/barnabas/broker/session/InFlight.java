@@ -1,5 +1,6 @@
 package barnabas.broker.session;
 
+import barnabas.wire.ApiKey;
 import barnabas.wire.Payload;
 import barnabas.wire.ResponseHeader;
 import barnabas.wire.ResponseMessage;
@@ -30,6 +31,16 @@ final class InFlight {
 
   boolean isEmpty() {
     return requests.isEmpty();
+  }
+
+  /// Whether a request may be the one that has revoked its own client's credential.
+  boolean changesCredentials() {
+    return requests.stream()
+        .map(RequestContext::key)
+        .anyMatch(
+            key ->
+                key == ApiKey.ALTER_USER_SCRAM_CREDENTIALS
+                    || key == ApiKey.EXPIRE_DELEGATION_TOKEN);
   }
 
   void add(RequestContext request) {

@@ -4,7 +4,9 @@ import barnabas.auth.Audit;
 import barnabas.auth.ListenerSecurity;
 import barnabas.auth.ListenerSecurity.EnabledMechanism;
 import barnabas.auth.Principal;
+import barnabas.auth.ScramUsers;
 import barnabas.auth.ServerExchange.Accepted;
+import barnabas.auth.UsedPassword;
 import barnabas.auth.UserIdentity;
 import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Before authentication, a client may send only ApiVersions and SASL requests: a limited number,
 /// one at a time, and within a time limit. An authentication may expire; the client renews it by
 /// another [LoginAttempt] on the same connection (KIP-368). Other requests continue meanwhile, as
-/// long as the old authentication is valid.
+/// long as the old authentication is valid. An authentication ends with its password or token.
 public final class Login {
   private static final int EARLY_REQUESTS_MAX = 16;
 
@@ -42,6 +44,9 @@ public final class Login {
   private @Nullable LoginAttempt attempt;
   private @Nullable Grant grant;
   private boolean failed;
+
+  /// The users with which the grant was last found valid.
+  private @Nullable ScramUsers checkedUsers;
 
   Login(Session session, Connection connection) {
     this.session = session;
@@ -162,16 +167,41 @@ public final class Login {
       fault = earlyFault(key, sasl);
     } else if (!sasl && grant.hasExpired(nowNanos)) {
       fault = "its authentication has expired, and it has not re-authenticated";
-    } else if (!sasl
-        && grant.tokenId != null
-        && !session.authenticationContext().isTokenValid(grant.tokenId)) {
-      fault = "its delegation token has expired or was removed";
+    } else if (!sasl && (grant.tokenId != null || hasNewUsers())) {
+      fault = revocation();
     }
     if (fault != null) {
       fail(fault);
       request.close(fault);
     }
     return fault == null;
+  }
+
+  /// Closes the connection if its password or token is no longer valid.
+  void review() {
+    if (!failed && revocation() instanceof String fault) {
+      fail(fault);
+      session.close(fault);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Each change of the users makes a new snapshot.
+  private boolean hasNewUsers() {
+    return checkedUsers != session.authenticationContext().users();
+  }
+
+  /// Why the credential of the current authentication would now be refused; null if it would not.
+  private @Nullable String revocation() {
+    AuthenticationContext context = session.authenticationContext();
+    if (grant == null) {
+      return null;
+    } else if (grant.tokenId != null && !context.isTokenValid(grant.tokenId)) {
+      return "its delegation token has expired or was removed";
+    } else if (grant.password != null && !grant.password.isValid(context.users(), security)) {
+      return "its user was removed, or has another password";
+    }
+    checkedUsers = context.users();
+    return null;
   }
 
   /// The connection has ended.
@@ -219,8 +249,10 @@ public final class Login {
             lifetimeMs,
             accepted.tokenId(),
             byStoredPassword,
+            accepted.password(),
             session.authenticationContext().admit(accepted));
     session.identify(accepted.principal());
+    checkedUsers = null;
     Audit.Actor who = session.who(accepted.principal().toString(), clientId);
     if (grant.tokenId == null) {
       session.audit().loggedIn(who, grant.mechanism, grant.identity.groups());
@@ -322,6 +354,7 @@ public final class Login {
       long lifetimeMs,
       @Nullable String tokenId,
       boolean byStoredPassword,
+      @Nullable UsedPassword password,
       UserIdentity identity) {
     boolean hasExpired(long nowNanos) {
       return lifetimeMs > 0 && (nowNanos - beganNanos) / 1_000_000 >= lifetimeMs;

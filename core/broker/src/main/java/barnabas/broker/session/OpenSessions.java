@@ -38,6 +38,16 @@ public final class OpenSessions {
     return sessions.size();
   }
 
+  /// Closes the connections whose passwords or tokens are no longer valid. A client that has
+  /// revoked its own still gets the answer to that request.
+  public void reviewLogins() {
+    for (Session session : List.copyOf(sessions)) {
+      if (session.login() instanceof Login login && !session.inFlight().changesCredentials()) {
+        login.review();
+      }
+    }
+  }
+
   /// Closes every connection.
   public void closeAll(String reason) {
     for (Session session : List.copyOf(sessions)) {
@@ -151,7 +161,9 @@ public final class OpenSessions {
     long nowNanos = context.loop().nanos();
     for (Session session : List.copyOf(sessions)) {
       session.sweep(nowNanos);
+      CertificateLogin.review(session);
     }
+    reviewLogins();
     boolean trimmed =
         context.pool().trim() | context.writers().trim() | context.authenticationContext().trim();
     sweeping = trimmed || !sessions.isEmpty();

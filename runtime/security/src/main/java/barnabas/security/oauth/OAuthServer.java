@@ -105,7 +105,8 @@ record OAuthServer(ProviderKeys keys, ClaimRules rules, GroupsClaim groups)
             new byte[0],
             rules.expiresAtMs(claims, nowMs),
             null,
-            !groups.name().isEmpty());
+            !groups.name().isEmpty(),
+            null);
       } catch (ParseException e) {
         return new Refused(user, String.valueOf(e.getMessage()), INVALID);
       }

@@ -50,7 +50,7 @@ public final class CertificateNames {
     if (names.stream().noneMatch(name -> name.startsWith("DNS:")) && common.matches()) {
       hosts.add(common.group(1));
     }
-    return new Certificate(subject, names, hosts);
+    return new Certificate(subject, names, hosts, certificate.getNotAfter().getTime());
   }
 
   private static Collection<List<?>> alternativeNames(X509Certificate certificate) {
