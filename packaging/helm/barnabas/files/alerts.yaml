@@ -128,12 +128,6 @@ groups:
           severity: warning
         annotations:
           description: 'More than a tenth of the requests to remote storage fail. Run `barnabas doctor`'
-      - alert: BarnabasCertificateExpiring
-        expr: 'barnabas_certificate_expiry_timestamp_seconds - time() < 14 * 86400'
-        labels:
-          severity: warning
-        annotations:
-          description: 'A certificate expires within two weeks'
       - alert: BarnabasLoginFailures
         expr: 'rate(barnabas_login_failures_total[5m]) > 1'
         labels:

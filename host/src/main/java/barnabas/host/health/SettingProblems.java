@@ -9,10 +9,10 @@ import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.TierConfigs;
+import barnabas.security.tls.Expiry;
 import barnabas.security.tls.TlsContext;
 import barnabas.wire.Problem;
 import barnabas.wire.ProblemKind;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// Finds the problems that a node's settings and the metadata show: certificates that expire,
 /// overdue backups, unfinished imports, and a missing remote store. Immutable.
 public record SettingProblems(ServerSettings settings, Configs configs) {
-  private static final long CERTIFICATE_WARNING_MS = Duration.ofDays(14).toMillis();
 
   /// @param ofInstallation the warnings of the container image's entry point
   /// @return a list that the caller may extend
@@ -38,10 +37,10 @@ public record SettingProblems(ServerSettings settings, Configs configs) {
               sentences.length > 1 ? sentences[1] : ""));
     }
     for (ListenerSetting listener : settings.allListeners()) {
-      if (listener.tls() instanceof TlsContext tls
-          && tls.expires() instanceof Instant end
-          && end.toEpochMilli() - nowMs < CERTIFICATE_WARNING_MS) {
-        found.add(ofCertificate(listener.name(), end, nowMs));
+      if (listener.tls() instanceof TlsContext tls) {
+        tls.overdue(Instant.ofEpochMilli(nowMs)).stream()
+            .findFirst()
+            .ifPresent(first -> found.add(ofCertificate(listener.name(), first, nowMs)));
       }
     }
     if (ofBackups(image, nowMs) instanceof Problem overdue) {
@@ -56,19 +55,23 @@ public record SettingProblems(ServerSettings settings, Configs configs) {
     return found;
   }
 
-  private Problem ofCertificate(String listener, Instant end, long nowMs) {
+  private Problem ofCertificate(String listener, Expiry expiry, long nowMs) {
+    Instant end = expiry.end();
     long leftMs = end.toEpochMilli() - nowMs;
     boolean expired = leftMs <= 0;
     return new Problem(
         expired ? ProblemKind.CERTIFICATE_EXPIRED : ProblemKind.CERTIFICATE_EXPIRING,
         "node %d %s".formatted(settings.nodeId(), listener),
-        "A certificate of the listener %s on node %d %s"
+        "%s the listener %s on node %d %s"
             .formatted(
+                expiry.trusted() ? "An authority in the trust store of" : "A certificate of",
                 listener,
                 settings.nodeId(),
                 expired ? "has expired" : "expires in " + Durations.format(leftMs / 1_000.0)),
-        "its validity ends at " + end,
-        "Clients refuse it from then on. Replace the files of the key store, which the broker reloads; './barnabas secure renew' does that for its own certificates.",
+        "its validity ends at %s (%s)".formatted(end, expiry.subject()),
+        expiry.trusted()
+            ? "The certificates that it has issued are refused from then on. Add the next authority to all trust stores, replace those certificates, and remove this one."
+            : "Clients refuse it from then on. Replace the files of the key store, which the broker reloads; './barnabas secure renew' does that for its own certificates.",
         expired ? end.toEpochMilli() : Problem.UNKNOWN);
   }
 

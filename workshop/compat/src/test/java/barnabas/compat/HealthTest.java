@@ -54,7 +54,7 @@ final class HealthTest {
         ssl.keystore.location=%s
         ssl.keystore.password=secret
         """
-            .formatted(store, folder.resolve("lake"), certificateOfFiveDays());
+            .formatted(store, folder.resolve("lake"), certificateWithFiveDaysLeft());
     try (Broker broker = start(List.of("SSL"), settings)) {
       cli = Cli.of(broker);
       String table = " --config iceberg.enable=true --config iceberg.commit.interval.ms=100";
@@ -190,10 +190,10 @@ final class HealthTest {
     return Broker.start(Setup.of(listeners, usual + settings, List.of()));
   }
 
-  private Path certificateOfFiveDays() {
+  private Path certificateWithFiveDaysLeft() {
     Path file = folder.resolve("key.p12");
     String command =
-        "-genkeypair -keyalg EC -dname CN=localhost -validity 5 -storepass secret -keystore";
+        "-genkeypair -keyalg EC -dname CN=localhost -startdate -85d -validity 90 -storepass secret -keystore";
     List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
     words.addFirst(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
     words.add(file.toString());

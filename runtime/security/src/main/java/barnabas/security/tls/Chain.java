@@ -66,7 +66,7 @@ final class Chain {
     return issued.getIssuerX500Principal().equals(issuer.getSubjectX500Principal());
   }
 
-  private static boolean isSignedBy(X509Certificate issued, X509Certificate issuer) {
+  static boolean isSignedBy(X509Certificate issued, X509Certificate issuer) {
     try {
       issued.verify(issuer.getPublicKey());
       return true;

@@ -26,6 +26,7 @@ final class Engines {
   private final SSLContext context;
   private final SSLSocketFactory sockets;
   private final List<X509Certificate> chain;
+  private final List<X509Certificate> authorities;
   private final String[] suites;
   private final String[] serverProtocols;
   private final String[] clientProtocols;
@@ -34,6 +35,7 @@ final class Engines {
   Engines(TlsSettings settings, Store keys, Store trusted) {
     this.settings = settings;
     this.chain = keys.certificates();
+    this.authorities = trusted.certificates();
     this.serverProtocols = settings.serverProtocols().toArray(String[]::new);
     this.clientProtocols = settings.clientProtocols().toArray(String[]::new);
     this.context = made(TlsSettings.PROVIDER, () -> newContext(settings, keys, trusted));
@@ -52,6 +54,11 @@ final class Engines {
   /// This end's certificates, its own first.
   List<X509Certificate> chain() {
     return chain;
+  }
+
+  /// The certificates of the trust store; none if the JDK's are trusted.
+  List<X509Certificate> authorities() {
+    return authorities;
   }
 
   SSLEngine server() {

@@ -150,6 +150,13 @@ public final class TlsContext {
     return engines.chain().stream().map(Validity::end).min(Comparator.naturalOrder()).orElse(null);
   }
 
+  /// The own and the trusted certificates that should have been renewed, by their ends. Does not
+  /// block.
+  public List<Expiry> overdue(Instant now) {
+    Engines current = engines;
+    return Expiry.find(current.chain(), current.authorities(), now);
+  }
+
   /// For the JDK's HTTP server and client. It follows the files too.
   public SSLContext sslContext() {
     return new DelegatingSslContext(() -> refreshed().context());

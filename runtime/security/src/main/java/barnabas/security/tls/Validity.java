@@ -31,11 +31,19 @@ final class Validity {
         : Optional.empty();
   }
 
-  /// A line for each certificate that is not valid, or ends within 30 days.
+  /// A line for each certificate that is not valid, or [#isDue] with a notice of 30 days.
   static List<String> warnings(List<X509Certificate> certificates, Instant now) {
     return certificates.stream()
         .flatMap(one -> fault(one, now).or(() -> notice(one, now)).stream())
         .toList();
+  }
+
+  /// Whether a certificate ends within the notice, and is in the last quarter of its life. Tools
+  /// renew a short-lived one when a third is left, at the latest.
+  static boolean isDue(X509Certificate certificate, Duration notice, Instant now) {
+    Duration life = Duration.between(certificate.getNotBefore().toInstant(), end(certificate));
+    Duration left = Duration.between(now, end(certificate));
+    return left.compareTo(notice) <= 0 && left.compareTo(life.dividedBy(4)) <= 0;
   }
 
   /// @param certificates at least one
@@ -58,7 +66,7 @@ final class Validity {
   }
 
   private static Optional<String> notice(X509Certificate certificate, Instant now) {
-    return now.plus(NOTICE).isBefore(end(certificate))
+    return !isDue(certificate, NOTICE, now)
         ? Optional.empty()
         : Optional.of(name(certificate) + " expires at " + end(certificate));
   }
