@@ -1,29 +1,37 @@
 package barnabas.world;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.List;
 import java.util.Locale;
 
 /// Distinguishes resource exhaustion (a full file system, or the limit on open files) from a disk
 /// failure. The former is temporary, the latter permanent.
 public final class ResourceExhaustion {
 
-  private static final String TOO_MANY_FILES = "too many open files";
+  /// The words of glibc, musl, macOS and Windows for ENOSPC and EDQUOT.
+  private static final List<String> NO_SPACE =
+      List.of(
+          "no space left", "quota exceeded", "not enough space on the disk", "the disk is full");
+
+  /// The same for EMFILE and ENFILE.
+  private static final List<String> NO_DESCRIPTORS =
+      List.of(
+          "too many open files",
+          "no file descriptors available",
+          "the system cannot open the file");
 
   private ResourceExhaustion() {}
 
   /// Whether the operation failed for lack of disk space or file descriptors. For an error of the
   /// operating system, only the message reveals this.
   public static boolean causedBy(IOException cause) {
-    String message = message(cause);
-    return cause instanceof DiskFull
-        || message.contains("no space left")
-        || message.contains("quota exceeded")
-        || message.contains(TOO_MANY_FILES);
+    return cause instanceof DiskFull || says(cause, NO_SPACE) || ofFiles(cause);
   }
 
   /// Whether file descriptors ran out, rather than disk space.
   public static boolean ofFiles(IOException cause) {
-    return message(cause).contains(TOO_MANY_FILES);
+    return says(cause, NO_DESCRIPTORS);
   }
 
   /// The error message for the client.
@@ -31,8 +39,10 @@ public final class ResourceExhaustion {
     return ofFiles(cause) ? "the process may open no more files (ulimit -n)" : "no space left";
   }
 
-  private static String message(IOException cause) {
-    return String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
+  private static boolean says(IOException cause, List<String> phrases) {
+    String reason =
+        cause instanceof FileSystemException ofPath ? ofPath.getReason() : cause.getMessage();
+    return phrases.stream().anyMatch(String.valueOf(reason).toLowerCase(Locale.ROOT)::contains);
   }
 
   /// A lack of disk space that was detected before the operating system reported it.
