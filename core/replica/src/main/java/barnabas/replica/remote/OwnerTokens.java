@@ -12,6 +12,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// The folder in which a store's owner keeps its tokens (docs/format/ownership.md). For use in a
 /// store task.
@@ -26,6 +29,7 @@ public record OwnerTokens(String folder) {
   /// each renewal costs three billed requests.
   public static final int INTERVAL_MS_MAX = 5_000;
 
+  private static final Logger LOG = LoggerFactory.getLogger(OwnerTokens.class);
   private static final HexFormat HEX = HexFormat.of();
   private static final String INDEX = "index/";
   private static final String TOKENS = "tokens/";
@@ -84,23 +88,50 @@ public record OwnerTokens(String folder) {
       throws IOException {
     Ownership.Token next = claim.next(nonce);
     put(store, next, details);
-    List<String> ranges = rangesWith(store, next);
+    List<String> ranges = withoutBacklog(rangesWith(store, next), claim.token());
     // If another cluster has emptied a range meanwhile, a confirmed token is missing. A new claim
     // has none.
     List<Ownership.Token> tokens = claim.token().wasStored() ? list(store, ranges) : list(store);
     if (!tokens.remove(next)) {
       throw new IOException("the store does not list the new object " + path(next));
     } else if (tokens.stream().anyMatch(claim::isRival) || isLost(claim, tokens)) {
-      store.delete(path(next));
-      return read(store);
+      deleteIfAllowed(store, List.of(path(next)), next);
+      Listing others = read(store);
+      return new Listing(
+          others.tokens.stream().filter(each -> !each.equals(next)).toList(), others.newest);
     }
-    store.delete(tokens.stream().filter(claim.token()::isAfter).map(this::path).toList());
-    for (String range : ranges) {
-      if (range.compareTo(range(claim.token())) < 0) {
-        store.delete(indexPath(range));
-      }
+    if (deleteIfAllowed(
+        store, tokens.stream().filter(claim.token()::isAfter).map(this::path).toList(), next)) {
+      List<String> emptied =
+          ranges.stream()
+              .filter(range -> range.compareTo(range(claim.token())) < 0)
+              .map(this::indexPath)
+              .toList();
+      deleteIfAllowed(store, emptied, next);
     }
     return new Listing(List.of(claim.token(), next), details);
+  }
+
+  /// The ranges before the confirmed token decide nothing, and pile up while deletions are refused.
+  /// A renewal takes only the oldest of them.
+  private static List<String> withoutBacklog(List<String> ranges, Ownership.Token confirmed) {
+    return ranges.stream()
+        .filter(range -> range.equals(ranges.getFirst()) || range.compareTo(range(confirmed)) >= 0)
+        .toList();
+  }
+
+  /// A bucket's retention policy may refuse this. Old tokens take only space, so the renewal counts
+  /// all the same. The warning is given once for each range.
+  private static boolean deleteIfAllowed(
+      ObjectStore store, List<String> names, Ownership.Token renewed) {
+    try {
+      store.delete(names);
+      return true;
+    } catch (IOException refused) {
+      LOG.atLevel((byte) renewed.number() == Byte.MAX_VALUE ? Level.WARN : Level.DEBUG)
+          .log("old tokens of the store's owner can't be deleted: {}", refused.getMessage());
+      return false;
+    }
   }
 
   /// Stores a token of the next generation, so that the folder's cluster changes nothing if it ever

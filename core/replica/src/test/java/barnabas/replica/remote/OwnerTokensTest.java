@@ -51,6 +51,29 @@ class OwnerTokensTest {
     }
   }
 
+  /// As a bucket with a retention policy or an object lock does.
+  @Test
+  void renewalsGoOnAtTheSameCostWhileDeletionsAreRefused() throws IOException {
+    store.denyDeletions(true);
+    Ownership copy = renewed(Ownership.NONE);
+    Ownership owner = copy;
+    for (int i = 0; i < 1_100; i++) {
+      owner = renewed(owner);
+    }
+    long lists = store.count(SimObjectStore.Request.LIST);
+    owner = renewed(owner);
+    assertThat(store.count(SimObjectStore.Request.LIST) - lists).isBetween(1L, 3L);
+
+    var seen = tokens.renew(store, copy.attempting("origin", 2), 2, OwnerDetails.DEFAULT);
+    assertThat(seen.tokens()).contains(owner.token());
+
+    store.denyDeletions(false);
+    for (int i = 0; i < 10; i++) {
+      owner = renewed(owner);
+    }
+    assertThat(store.objects()).hasSizeLessThanOrEqualTo(4);
+  }
+
   private Ownership renewed(Ownership claim) throws IOException {
     Ownership announced = claim.attempting("origin", 1);
     assertThat(tokens.renew(store, announced, 1, OwnerDetails.DEFAULT).tokens())

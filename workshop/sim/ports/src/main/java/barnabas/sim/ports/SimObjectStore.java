@@ -52,6 +52,8 @@ public final class SimObjectStore implements ObjectStore {
     public static final Faults OUTAGE = new Faults(100, 0, 0, 0, 1_000);
   }
 
+  private boolean deniesDeletions;
+
   public SimObjectStore(SimWorld world) {
     this(world, new TreeMap<>());
   }
@@ -110,6 +112,10 @@ public final class SimObjectStore implements ObjectStore {
   /// Refuses the downloads of some objects, as a store does with those in an archive class.
   public void denyReads(Predicate<String> names) {
     denied = names;
+  }
+
+  public void denyDeletions(boolean denies) {
+    deniesDeletions = denies;
   }
 
   /// Lets only the renewals of the ownership fail, or succeed again.
@@ -201,6 +207,9 @@ public final class SimObjectStore implements ObjectStore {
 
   @Override
   public void delete(String name) throws IOException {
+    if (deniesDeletions) {
+      throw new IOException("the retention policy protects " + name);
+    }
     change(Request.DELETE, name, () -> objects.remove(name));
   }
 
