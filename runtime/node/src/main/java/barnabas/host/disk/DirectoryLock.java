@@ -12,12 +12,19 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// An exclusive lock on a log directory: an operating system lock on the file `.lock`, released
 /// however the process ends. The file holds the process id.
 public final class DirectoryLock {
 
   private static final String FILE = ".lock";
+
+  /// The directories that this process has locked. Closing any descriptor of a file releases the
+  /// process's lock on it, so a second attempt must be refused without opening the file.
+  private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
 
   private DirectoryLock() {}
 
@@ -42,7 +49,7 @@ public final class DirectoryLock {
   ///
   /// @throws InUse if another process holds an exclusive or shared lock
   static Closeable take(Path directory) throws IOException {
-    FileChannel channel =
+    Lock lock =
         locked(
             directory,
             false,
@@ -51,18 +58,18 @@ public final class DirectoryLock {
             StandardOpenOption.WRITE);
     try {
       try {
-        writePid(channel);
+        writePid(lock.channel);
       } catch (IOException e) {
         // The last process may have left a reserve on a full disk.
         if (!ResourceExhaustion.causedBy(e)
             || !Files.deleteIfExists(directory.resolve(LogFiles.RESERVE))) {
           throw e;
         }
-        writePid(channel);
+        writePid(lock.channel);
       }
-      return channel;
+      return lock;
     } catch (IOException e) {
-      channel.close();
+      lock.close();
       throw e;
     }
   }
@@ -82,17 +89,28 @@ public final class DirectoryLock {
         : () -> {};
   }
 
-  private static FileChannel locked(Path directory, boolean shared, OpenOption... options)
+  private static Lock locked(Path directory, boolean shared, OpenOption... options)
       throws IOException {
-    FileChannel channel = FileChannel.open(directory.resolve(FILE), options);
+    Path real = directory.toRealPath();
+    if (!LOCKED.add(real)) {
+      throw new InUse(directory, "process " + ProcessHandle.current().pid());
+    }
+    Lock lock;
     try {
-      if (!tryLock(channel, shared)) {
-        String pid = text(channel);
+      lock =
+          new Lock(real, FileChannel.open(directory.resolve(FILE), options), new AtomicBoolean());
+    } catch (IOException e) {
+      LOCKED.remove(real);
+      throw e;
+    }
+    try {
+      if (!tryLock(lock.channel, shared)) {
+        String pid = text(lock.channel);
         throw new InUse(directory, pid.isEmpty() ? "another process" : "process " + pid);
       }
-      return channel;
+      return lock;
     } catch (IOException e) {
-      channel.close();
+      lock.close();
       throw e;
     }
   }
@@ -100,7 +118,7 @@ public final class DirectoryLock {
   private static boolean tryLock(FileChannel channel, boolean shared) throws IOException {
     try {
       return channel.tryLock(0, Long.MAX_VALUE, shared) != null;
-    } catch (OverlappingFileLockException ownProcess) {
+    } catch (OverlappingFileLockException otherClassLoader) {
       return false;
     }
   }
@@ -110,5 +128,19 @@ public final class DirectoryLock {
     channel.read(bytes, 0);
     String text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII).strip();
     return text.chars().allMatch(Character::isDigit) ? text : "";
+  }
+
+  private record Lock(Path directory, FileChannel channel, AtomicBoolean closed)
+      implements Closeable {
+    @Override
+    public void close() throws IOException {
+      if (closed.compareAndSet(false, true)) {
+        try {
+          channel.close();
+        } finally {
+          LOCKED.remove(directory);
+        }
+      }
+    }
   }
 }

@@ -30,6 +30,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the real disk beyond its contract: which threads run its work, its locking, and that a
@@ -321,6 +323,21 @@ class HostDiskTest {
                 + folder.resolve("data")
                 + " is in use by process "
                 + ProcessHandle.current().pid());
+  }
+
+  /// Closing any descriptor of a file releases the process's POSIX locks on it.
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aRefusalInTheSameProcessLeavesTheLockInPlace() throws IOException {
+    Path data = folder.resolve("data");
+    Path link = Files.createSymbolicLink(folder.resolve("link"), data);
+
+    assertThatThrownBy(() -> HostDisk.open(link, (HostLoop) rig.loop("other journal")))
+        .hasMessageContaining("is in use");
+    assertThatThrownBy(() -> DirectoryLock.share(data)).hasMessageContaining("is in use");
+
+    String inode = ":" + Files.getAttribute(data.resolve(".lock"), "unix:ino") + " ";
+    assertThat(Files.readString(Path.of("/proc/locks"))).contains(inode);
   }
 
   @Test
