@@ -236,8 +236,9 @@ public final class Barnabas implements AutoCloseable {
   }
 
   /// Resets the broker to its state after the start: deletes topics, groups with their configs,
-  /// transactions, schemas, ACLs and faults, and recreates the builder's topics empty. Connections,
-  /// the clock and the broker's own settings are kept. Killed nodes are revived.
+  /// transactions, schemas, ACLs and faults, and recreates the builder's topics empty. The broker's
+  /// own settings are kept, and killed nodes are revived. Connections are kept too, unless the
+  /// clock was advanced: the nodes then restart on the same ports, with the system's time.
   ///
   /// Close the previous test's clients first: a consumer that keeps running rejoins its group.
   public void clear() {
@@ -258,6 +259,7 @@ public final class Barnabas implements AutoCloseable {
       check("ACLs", machines.submit(new DeleteAcls(List.of(AclFilter.ALL))).verdict());
     }
     machines.running().forEach(EmbeddedNode::settle);
+    machines.resetClock();
     machines.running().forEach(EmbeddedNode::refreshSchemas);
     createBuilt();
   }

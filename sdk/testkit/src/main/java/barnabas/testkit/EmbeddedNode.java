@@ -88,7 +88,7 @@ final class EmbeddedNode {
   private final @Nullable HostDisk disk;
   private final Node node;
   private final @Nullable HostRemoteStorage remote;
-  private final CountedStorage storage;
+  private final TaskTrackingStorage storage;
   private final ServerSettings settings;
   private boolean ended;
 
@@ -118,7 +118,7 @@ final class EmbeddedNode {
     }
 
     this.remote = settings.store() == null ? null : new HostRemoteStorage(settings, quorumLoop);
-    this.storage = new CountedStorage(remote == null ? RemoteStorage.none() : remote);
+    this.storage = new TaskTrackingStorage(remote == null ? RemoteStorage.none() : remote);
     Ports world =
         new Ports(
             List.of(loop),

@@ -60,6 +60,12 @@ final class Machine {
     process().kill();
   }
 
+  /// Like [#kill], but the node ends cleanly.
+  void stop() {
+    killed = true;
+    process().stop();
+  }
+
   boolean isRunning() {
     return process != null && !killed;
   }

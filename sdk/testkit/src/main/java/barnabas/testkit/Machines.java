@@ -35,6 +35,16 @@ final class Machines {
     start(all.stream().filter(each -> !each.isRunning()).toList());
   }
 
+  /// Sets the clock back to the system's. That takes a restart, because a node's timers need a
+  /// clock that never goes back.
+  synchronized void resetClock() {
+    if (clock.aheadNanos() > 0) {
+      all.stream().filter(Machine::isRunning).forEach(Machine::stop);
+      clock.reset();
+      startAll();
+    }
+  }
+
   synchronized void kill(int nodeId) {
     Machine machine = machine(nodeId);
     if (!machine.isRunning()) {

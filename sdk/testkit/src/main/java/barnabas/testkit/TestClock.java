@@ -12,6 +12,11 @@ final class TestClock implements HostLoop.Clock {
     return aheadNanos.get();
   }
 
+  /// Only while no loop runs on this clock.
+  void reset() {
+    aheadNanos.set(0);
+  }
+
   void advance(long nanos) {
     aheadNanos.addAndGet(nanos);
   }

@@ -18,6 +18,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the controllable clock, with which days of broker time pass in milliseconds.
 class ClockTest {
@@ -37,6 +39,24 @@ class ClockTest {
       broker.advance(Duration.ofHours(2));
 
       assertThat(beginning(admin)).isEqualTo(2);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void theRecordsOfTheNextTestDoNotExpire(int nodes) throws Exception {
+    try (var broker = Barnabas.builder().nodes(nodes).topic("orders").start();
+        var admin = Clients.admin(broker)) {
+      broker.advance(Duration.ofDays(10));
+
+      broker.clear();
+      try (var producer = producer(broker)) {
+        send(producer, "orders", "a", "b");
+      }
+      broker.advance(Duration.ofHours(1));
+
+      assertThat(beginning(admin)).isZero();
+      assertThat(broker.now()).isBefore(Instant.now().plus(Duration.ofHours(2)));
     }
   }
 

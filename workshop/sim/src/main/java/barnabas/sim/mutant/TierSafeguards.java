@@ -24,7 +24,7 @@ final class TierSafeguards {
             late("delete only after the commit", does(JOB, "store", "store", "storeAndSweep")),
             late(
                 "keep an upload whose commit has timed out",
-                does(JOB, "commit", "repeatCommit", "deleteUpload")),
+                does(JOB, "submit", "repeatCommit", "deleteUpload")),
             late(
                 "name no object of a decided number",
                 does(REMOTE + "ManifestDraft", "newName", "number", "previousNumber")),

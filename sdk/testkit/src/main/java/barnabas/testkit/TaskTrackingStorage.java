@@ -12,11 +12,11 @@ import java.util.concurrent.TimeUnit;
 /// The clock advances by seconds in a millisecond. If it did so during a task, the store would seem
 /// thousands of times slower than it is. Each renewal of the store's ownership would then end too
 /// late, and nothing would be uploaded.
-final class CountedStorage implements RemoteStorage {
+final class TaskTrackingStorage implements RemoteStorage {
   private final RemoteStorage storage;
   private int unfinished;
 
-  CountedStorage(RemoteStorage storage) {
+  TaskTrackingStorage(RemoteStorage storage) {
     this.storage = storage;
   }
 

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class CountedStorageTest {
+class TaskTrackingStorageTest {
   private final LinkedBlockingQueue<Outcome<?>> unanswered = new LinkedBlockingQueue<>();
   private final List<String> ended = new CopyOnWriteArrayList<>();
-  private final CountedStorage storage =
-      new CountedStorage(
+  private final TaskTrackingStorage storage =
+      new TaskTrackingStorage(
           new RemoteStorage() {
             @Override
             public <T> void run(Loop owner, Pool pool, Task<T> task, Outcome<T> outcome) {
