@@ -4,7 +4,7 @@
 # other images.
 #
 #   docker build -t barnabas .
-#   docker run --name barnabas -p 9092:9092 -v barnabas:/var/lib/barnabas barnabas
+#   docker run --name barnabas -p 127.0.0.1:9092:9092 -v barnabas:/var/lib/barnabas barnabas
 #   docker exec barnabas barnabas topics list
 #
 # With --build-arg EDITION=broker, the image has no SQL, no Kafka Connect, no tables and none of Apache Kafka's tools.
