@@ -50,10 +50,17 @@ record OwnershipEvidence(
     return now.tokens().stream().anyMatch(claim::isRival);
   }
 
+  /// The last request of an owner that has stopped may still arrive, so the token that follows the
+  /// first listing proves nothing. The one after that needs a confirmation by a running cluster.
   private static boolean isStillRenewed(
       Ownership claim, OwnerTokens.Listing first, OwnerTokens.Listing now) {
     return now.tokens().stream()
-        .anyMatch(each -> claim.token().isAfter(each) && !first.tokens().contains(each));
+        .filter(claim.token()::isAfter)
+        .anyMatch(each -> first.tokens().stream().noneMatch(seen -> mayBeUnderWay(each, seen)));
+  }
+
+  private static boolean mayBeUnderWay(Ownership.Token token, Ownership.Token seen) {
+    return !token.isAfter(new Ownership.Token(seen.generation(), seen.number() + 1, seen.nonce()));
   }
 
   /// A cluster without remote records may move to an empty store. The writer of tables has its own

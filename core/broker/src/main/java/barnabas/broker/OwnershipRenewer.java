@@ -58,10 +58,13 @@ final class OwnershipRenewer {
   /// When the claim was last confirmed, or this broker last looked at the store.
   private long checkedNanos;
 
-  /// The first listing of a series without a refusal, and its time.
+  /// The first listing of a series without a refusal.
   private OwnerTokens.@Nullable Listing first;
 
-  private long firstNanos;
+  /// The tokens that the store has had since `silentNanos`.
+  private List<Ownership.Token> silent = List.of();
+
+  private long silentNanos;
 
   /// On the quorum's loop.
   ///
@@ -181,16 +184,21 @@ final class OwnershipRenewer {
   /// A broker that has started since the last token can't tell its former process from the original
   /// of a cloned disk. So it stores nothing until that process would have renewed twice.
   private void examine(OwnerTokens.Listing now) {
+    if (first == null || (claim().yields() && !silent.equals(now.tokens()))) {
+      silent = now.tokens();
+      silentNanos = shard.loop().nanos();
+    }
     if (first == null) {
       first = now;
-      firstNanos = shard.loop().nanos();
     }
     if (refuse(first, now)) {
       return;
     } else if (now.tokens().isEmpty() && claim().token().wasStored()) {
       LOG.warn("the store in {} lacks this cluster's tokens; claiming it again", store.setting());
       submit(claim().superseding(false), this::attempt);
-    } else if (now.tokens().isEmpty() || !mayStillRun() || msSince(firstNanos) >= now.silenceMs()) {
+    } else if (now.tokens().isEmpty()
+        || !mayStillRun()
+        || msSince(silentNanos) >= now.silenceMs()) {
       attempt();
     } else {
       end(null);
