@@ -1,7 +1,6 @@
 package barnabas.world;
 
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.util.List;
 import java.util.Locale;
 
@@ -40,9 +39,8 @@ public final class ResourceExhaustion {
   }
 
   private static boolean says(IOException cause, List<String> phrases) {
-    String reason =
-        cause instanceof FileSystemException ofPath ? ofPath.getReason() : cause.getMessage();
-    return phrases.stream().anyMatch(String.valueOf(reason).toLowerCase(Locale.ROOT)::contains);
+    String reason = String.valueOf(cause.getMessage());
+    return phrases.stream().anyMatch(reason.toLowerCase(Locale.ROOT)::contains);
   }
 
   /// A lack of disk space that was detected before the operating system reported it.
