@@ -9,6 +9,7 @@ import barnabas.wire.AlterShareGroupOffsetsRequest.TopicOffsets;
 import barnabas.wire.AlterShareGroupOffsetsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ProblemKind;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -101,10 +102,28 @@ class HoldDecisionTest extends HeldTopicRig {
     }
   }
 
-  /// The first leader deletes records that the group has read. Its followers never learn of that.
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void aFormerLeaderCopiesTheRecordsAgainThatOnlyItHasDeleted(long seed) {
+  void aFormerLeaderCopiesTheRecordsAgainThatOnlyItHasDeleted(long seed) throws IOException {
+    returnAfterALoneDeletion(seed, false);
+
+    assertThat(removedOffsets()).containsOnly(0L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void aFormerLeaderKeepsItsLogIfTheRecordsThatItLacksAreDamaged(long seed) throws IOException {
+    int first = returnAfterALoneDeletion(seed, true);
+
+    assertThat(nodes.<Long>poll(first, "t", 0, Partition::startOffset)).isEqualTo(3);
+  }
+
+  /// The first leader deletes records that the group has read. Its followers never learn of that,
+  /// the group moves back, and the first leader joins the ISR again.
+  ///
+  /// @param damages whether the followers' first record is damaged meanwhile
+  /// @return the first leader
+  private int returnAfterALoneDeletion(long seed, boolean damages) throws IOException {
     start(
         seed,
         3,
@@ -128,11 +147,17 @@ class HoldDecisionTest extends HeldTopicRig {
         () ->
             nodes.state("t", 0).leader() == others[0] || nodes.state("t", 0).leader() == others[1]);
     commit("slow", 0);
+    nodes.world.runFor(RETENTION_MS);
+    for (int id : damages ? others : new int[0]) {
+      nodes
+          .machine(id)
+          .medium("data")
+          .flipBit(nodes.image().topic("t").id() + ".0/00000000000000000000.log", 70, 0);
+    }
     nodes.start(first);
     nodes.await("a full ISR", () -> nodes.state("t", 0).isr().size() == 3);
     nodes.world.runFor(RETENTION_MS);
-
-    assertThat(removedOffsets()).containsOnly(0L);
+    return first;
   }
 
   private void moveTo(Reset reset, long offset) {

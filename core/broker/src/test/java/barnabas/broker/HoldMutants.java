@@ -28,6 +28,7 @@ final class HoldMutants {
     "replica.Replica, obeysLeader, " + RESET,
     "replica.leader.FollowerState, lacksSpace, HoldDecisionTest, aHoldGivesWayOnAllReplicasOnceTooFewHaveSpaceForWrites",
     "replica.leader.IsrPolicy, lacksHeldRecords, HoldDecisionTest, aFormerLeaderCopiesTheRecordsAgainThatOnlyItHasDeleted",
+    "replica.leader.Followers, awaitsVerification, HoldDecisionTest, aFormerLeaderKeepsItsLogIfTheRecordsThatItLacksAreDamaged",
     "broker.measure.LagQueries, keepsUnreadable, " + MARKERS,
     "coordinator.state.CommittedOffset, repeats, " + MARKERS,
     "coordinator.assignment.ClusterTopics, namesHold, HoldsTest, aHoldWithoutAnOffsetBeginsAtTheOldestRecord",

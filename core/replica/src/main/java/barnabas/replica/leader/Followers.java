@@ -252,9 +252,8 @@ public final class Followers implements FollowerView, StreamAcceptor {
   /// A log that a follower discards may be the only intact copy, so this log is verified and
   /// repaired first.
   private boolean awaitsVerification(FollowerState follower, Poll.Open position) {
-    if (!mayDifferByCompaction(position)
-        || (!mustCopyAgain(follower, position)
-            && comparison().correction(position, false) == null)) {
+    if (!mustCopyAgain(follower, position)
+        && (!mayDifferByCompaction(position) || comparison().correction(position, false) == null)) {
       return false;
     }
     if (verification == null) {
@@ -369,8 +368,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
     isr.tick();
     commits.advance();
     if (!log.damages().isEmpty() && !isTieringEnding()) {
-      long start = all.stream().mapToLong(FollowerState::startOffset).min().orElse(0);
-      new LeaderDamage(log).trimDeleted(Math.min(start, commits.highWatermark()), replica);
+      new LeaderDamage(log).trimDeleted(all, commits.highWatermark(), replica);
     }
   }
 

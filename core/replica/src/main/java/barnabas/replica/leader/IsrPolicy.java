@@ -186,11 +186,13 @@ final class IsrPolicy implements IsrRequests.Proposer {
   }
 
   /// Whether a log that begins at an offset lacks records that this leader holds. A former leader
-  /// may have deleted them just before it failed, and a group may have moved back since.
+  /// may have deleted them just before it failed, and a group may have moved back since. A log with
+  /// damage that nothing repairs can't be copied, so the follower then keeps what it has.
   boolean lacksHeldRecords(long startOffset) {
     return startOffset > log.startOffset()
         && replica.hold().covers(startOffset)
         && !replica.isTiered()
+        && (log.damages().isEmpty() || replica.expectsRepair())
         && Features.reached(context.image(), Features.LEADER_HOLDS_LEVEL);
   }
 

@@ -6,6 +6,7 @@ import barnabas.log.file.EpochHistory;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.LogComparison.Match;
 import barnabas.world.Outcome;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,10 +26,17 @@ record LeaderDamage(PartitionLog log) {
   }
 
   /// Advances the start over damage that all followers have deleted, as when this replica has
-  /// missed a DeleteRecords. Nothing could repair it, and consumers would stop there.
-  void trimDeleted(long followersStart, LocalReplica replica) {
+  /// missed a DeleteRecords. Nothing could repair it, and consumers would stop there. A follower
+  /// whose copy has stopped at the damage never had those records, so it does not count.
+  void trimDeleted(List<FollowerState> followers, long highWatermark, LocalReplica replica) {
     Damage first = log.damages().getFirst();
-    long offset = Math.min(followersStart, first.toOffset());
+    long followersStart =
+        followers.stream()
+            .filter(each -> each.startOffset() < 0 || each.safeOffset() > first.fromOffset())
+            .mapToLong(FollowerState::startOffset)
+            .min()
+            .orElse(0);
+    long offset = Math.min(Math.min(followersStart, highWatermark), first.toOffset());
     if (offset > Math.max(first.fromOffset(), log.startOffset())) {
       LOG.warn(
           "{}: {}; deleting the records before offset {}, as all followers have",
