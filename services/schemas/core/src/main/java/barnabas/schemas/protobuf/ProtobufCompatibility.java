@@ -117,13 +117,18 @@ final class ProtobufCompatibility {
       }
     } else if (messages && !correspond(read.getMessageType(), written.getMessageType())) {
       reportTypes(field, "FIELD_NAMED_TYPE_CHANGED", read, written);
-    } else if (messages) {
-      add(read.getMessageType(), written.getMessageType());
-    } else if (written.isRepeated() && !read.isRepeated() && encoding(read) != Type.BYTES) {
+    } else if (read.isRepeated() != written.isRepeated() && read.getLiteType().isPackable()) {
+      // Protobuf's language guide calls this change unsafe in both directions.
       report(
           field,
           "FIELD_NUMERIC_LABEL_CHANGED",
-          "only the writer repeats it, and repeated numbers may be packed");
+          "only the %s repeats it, and repeated numbers may be packed"
+              .formatted(read.isRepeated() ? "reader" : "writer"));
+    } else if (written.isRepeated() && !read.isRepeated()) {
+      report(
+          field, "FIELD_LABEL_CHANGED", "only the writer repeats it, so the reader loses values");
+    } else if (messages) {
+      add(read.getMessageType(), written.getMessageType());
     }
   }
 

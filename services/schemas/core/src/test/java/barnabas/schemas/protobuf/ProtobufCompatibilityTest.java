@@ -4,6 +4,12 @@ import static barnabas.schemas.format.Samples.verdict;
 import static barnabas.schemas.protobuf.ProtobufSchemaTest.proto;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,7 +48,10 @@ class ProtobufCompatibilityTest {
           int32 a = 1; | E a = 1; enum E { Z = 0; } | ok
           E a = 1; enum E { Z = 0; Y = 1; } | E a = 1; enum E { Z = 0; } | ok
           string a = 1; | repeated string a = 1; | ok
-          int32 a = 1; | repeated int32 a = 1; | ok
+          int32 a = 1; | repeated int32 a = 1; | FIELD_NUMERIC_LABEL_CHANGED at M.a
+          optional int32 a = 1; | repeated int32 a = 1; | FIELD_NUMERIC_LABEL_CHANGED at M.a
+          repeated string a = 1; | string a = 1; | FIELD_LABEL_CHANGED at M.a
+          repeated M a = 1; | M a = 1; | FIELD_LABEL_CHANGED at M.a
           M a = 1; | repeated M a = 1; | ok
           int32 a = 1; | oneof o { int32 a = 1; } | ok
           optional int32 a = 1; optional int32 b = 2; | int32 a = 1; | ok
@@ -100,6 +109,64 @@ class ProtobufCompatibilityTest {
                 proto(
                     "import 'google/protobuf/timestamp.proto'; message M { google.protobuf.Timestamp a = 1; }")))
         .isEqualTo("FIELD_NAMED_TYPE_CHANGED at M.a");
+  }
+
+  /// Every pair of labels and types, with protobuf-java as the judge.
+  @Test
+  void anAcceptedReaderGetsAsManyValuesAsWereWritten() throws InvalidProtocolBufferException {
+    List<ProtobufSchema> all =
+        Stream.of(
+                "int32",
+                "uint64",
+                "sint32",
+                "fixed32",
+                "sfixed64",
+                "bool",
+                "float",
+                "double",
+                "string",
+                "bytes",
+                "M")
+            .flatMap(
+                type ->
+                    Stream.of("optional ", "repeated ")
+                        .map(label -> message(label + type + " a = 1;")))
+            .toList();
+    for (ProtobufSchema writer : all) {
+      FieldDescriptor written = firstField(writer);
+      DynamicMessage empty = DynamicMessage.getDefaultInstance(written.getContainingType());
+      Object value =
+          switch (written.getJavaType()) {
+            case INT -> 1;
+            case LONG -> 1L;
+            case FLOAT -> 1f;
+            case DOUBLE -> 1d;
+            case BOOLEAN -> true;
+            case STRING -> "a";
+            case BYTE_STRING -> ByteString.copyFromUtf8("a");
+            case ENUM, MESSAGE -> empty;
+          };
+      byte[] bytes =
+          empty.toBuilder()
+              .setField(written, written.isRepeated() ? List.of(value, value) : value)
+              .build()
+              .toByteArray();
+      for (ProtobufSchema reader : all) {
+        if (verdict(reader, writer).equals("ok")) {
+          FieldDescriptor read = firstField(reader);
+          DynamicMessage got = DynamicMessage.parseFrom(read.getContainingType(), bytes);
+
+          assertThat(
+                  read.isRepeated() ? got.getRepeatedFieldCount(read) : got.getAllFields().size())
+              .as("%s read as %s", writer.canonicalText(), reader.canonicalText())
+              .isEqualTo(written.isRepeated() ? 2 : 1);
+        }
+      }
+    }
+  }
+
+  private static FieldDescriptor firstField(ProtobufSchema schema) {
+    return schema.descriptor().getMessageTypes().getFirst().getFields().getFirst();
   }
 
   private static ProtobufSchema bill(String moneyPackage, String type) {
