@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
-/// Reads a converter's settings, which have the keys and defaults of Confluent's converters. Each
-/// method may throw [ConfigException].
+/// Reads a converter's settings, which have the keys of Confluent's converters. The defaults differ
+/// where Confluent's would change a value. Each method may throw [ConfigException].
 record ConverterSettings(SchemaType type, Map<String, String> values, boolean key) {
 
   /// A subject name strategy.
@@ -95,8 +95,12 @@ record ConverterSettings(SchemaType type, Map<String, String> values, boolean ke
           flag("enhanced." + type.name().toLowerCase(Locale.ROOT) + ".schema.support", false);
       case SCRUB_NAMES -> flag("scrub.invalid.names", false);
       case KEEP_NULLS ->
-          flag("ignore.default.for.nullables", false) || !flag("replace.null.with.default", true);
-      case OPTIONAL_KEYWORD -> flag("optional.for.nullables", false);
+          flag("ignore.default.for.nullables", false)
+              || !flag("replace.null.with.default", !flag("ignore.default.for.nullables", true));
+      case OPTIONAL_KEYWORD -> flag("optional.for.nullables", true);
+      case REFUSE_LOST_NULLS ->
+          flag("optional.for.nullables", true) && !flag("allow.null.as.empty", false);
+      case REFUSE_NEGATIVE_UINT64 -> !flag("allow.negative.uint64", false);
       case GENERATE_WRAPPERS, UNWRAP_FIELDS -> flag("wrapper.for.nullables", false);
       case UNWRAP_RECORDS -> flag("wrapper.for.raw.primitives", true);
       case ENUM_NUMBERS -> flag("int.for.enums", false);

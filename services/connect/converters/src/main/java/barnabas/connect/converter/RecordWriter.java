@@ -10,6 +10,7 @@ import barnabas.schemas.format.PayloadCodec;
 import barnabas.schemas.format.SchemaId;
 import barnabas.schemas.format.WireFormat;
 import barnabas.schemas.protobuf.ProtobufSchema;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -54,6 +55,29 @@ final class RecordWriter {
   private Target choose(TopicSchema wanted) {
     ParsedSchema generated = DataCodec.generate(settings.type(), wanted.schema, options);
     String subject = subject(wanted.topic, generated);
+    Target target = choose(wanted, generated, subject);
+    if (!settings.flag("ignore.rules", false)) {
+      refuseRules(target.id, subject);
+    }
+    return target;
+  }
+
+  /// This converter executes no rules, so it would write a field in clear text that a rule
+  /// encrypts.
+  private void refuseRules(int id, String subject) {
+    String path = "/schemas/ids/" + id + "?subject=" + RegistryEndpoint.escape(subject);
+    for (JsonNode rules : registry.endpoint().get(path).path("ruleSet")) {
+      for (JsonNode rule : rules) {
+        if (rule.path("mode").asText().startsWith("WRITE") && !rule.path("disabled").asBoolean()) {
+          throw new DataException(
+              "the schema with the id %d has the rule %s, which this converter can't execute; ignore.rules=true writes without it"
+                  .formatted(id, rule.path("name").asText()));
+        }
+      }
+    }
+  }
+
+  private Target choose(TopicSchema wanted, ParsedSchema generated, String subject) {
     boolean normalize = settings.flag("normalize.schemas", false);
     int id = settings.number("use.schema.id");
     if (settings.flag("auto.register.schemas", true)) {

@@ -244,6 +244,94 @@ class RegistryConverterTest {
         .hasMessageContaining("it has no field id");
   }
 
+  @Test
+  void aNullStaysNullInEachFormatWhateverItsFieldsDefault() {
+    Schema row =
+        SchemaBuilder.struct()
+            .name("Row")
+            .field("consent", SchemaBuilder.bool().optional().defaultValue(true).build())
+            .field("count", Schema.OPTIONAL_INT32_SCHEMA)
+            .field("note", SchemaBuilder.string().optional().defaultValue("none").build())
+            .build();
+    for (Converter converter :
+        List.of(
+            new AvroConverter(), new ProtobufRegistryConverter(), new JsonRegistryConverter())) {
+      String topic = "nulls-" + converter.getClass().getSimpleName();
+      converter.configure(Map.of(), false);
+
+      Object back =
+          converter
+              .toConnectData(topic, converter.fromConnectData(topic, row, new Struct(row)))
+              .value();
+
+      assertThat(back).as(topic).hasToString("Struct{}");
+    }
+  }
+
+  @Test
+  void aNullIsRefusedForAProtobufFieldThatCannotHoldIt() {
+    Schema row =
+        SchemaBuilder.struct()
+            .name("Row")
+            .field("tags", SchemaBuilder.array(Schema.STRING_SCHEMA).optional().build())
+            .build();
+
+    assertThatThrownBy(() -> protobuf(Map.of()).fromConnectData("tags", row, new Struct(row)))
+        .hasMessageContainingAll("field tags", "allow.null.as.empty=true");
+    assertThat(
+            protobuf(Map.of("allow.null.as.empty", "true"))
+                .fromConnectData("tags", row, new Struct(row)))
+        .isNotEmpty();
+  }
+
+  @Test
+  void aUint64ThatWouldBecomeNegativeIsRefused() {
+    String text = "syntax = \"proto3\"; message Row { uint64 n = 1; }";
+    registry.register(
+        "large-value", RegistryClient.request(SchemaType.PROTOBUF, text, List.of()), false);
+    Schema row = SchemaBuilder.struct().name("Row").field("n", Schema.INT64_SCHEMA).build();
+    byte[] large =
+        protobuf(
+                Map.of(
+                    "auto.register.schemas",
+                    "false",
+                    "use.latest.version",
+                    "true",
+                    "allow.negative.uint64",
+                    "true"))
+            .fromConnectData("large", row, new Struct(row).put("n", -1L));
+
+    assertThatThrownBy(() -> protobuf(Map.of()).toConnectData("large", large))
+        .hasMessageContaining("18446744073709551615 does not fit");
+  }
+
+  @Test
+  void aSchemaWithARuleForWritingIsRefused() {
+    var request = RegistryClient.request(SchemaType.AVRO, "\"string\"", List.of());
+    request
+        .putObject("ruleSet")
+        .putArray("domainRules")
+        .addObject()
+        .put("name", "hide")
+        .put("kind", "TRANSFORM")
+        .put("type", "ENCRYPT")
+        .put("mode", "WRITEREAD");
+    registry.register("ruled-value", request, false);
+
+    assertThatThrownBy(() -> avro(Map.of()).fromConnectData("ruled", Schema.STRING_SCHEMA, "a"))
+        .hasMessageContainingAll("rule hide", "ignore.rules=true");
+    assertThat(
+            avro(Map.of("ignore.rules", "true"))
+                .fromConnectData("ruled", Schema.STRING_SCHEMA, "a"))
+        .isNotEmpty();
+  }
+
+  private static Converter protobuf(Map<String, String> settings) {
+    var converter = new ProtobufRegistryConverter();
+    converter.configure(settings, false);
+    return converter;
+  }
+
   private static Converter avro(Map<String, String> settings) {
     var converter = new AvroConverter();
     converter.configure(settings, false);

@@ -12,6 +12,10 @@ public enum DataOption {
   KEEP_NULLS,
   /// Generated Protobuf schemas have the keyword `optional` for optional primitives.
   OPTIONAL_KEYWORD,
+  /// Null is refused for a Protobuf field that readers would see as 0, false or empty.
+  REFUSE_LOST_NULLS,
+  /// A `uint64` of 2^63 or more is refused, and so is a negative number for such a field.
+  REFUSE_NEGATIVE_UINT64,
   /// Generated Protobuf schemas have wrapper types for optional primitives.
   GENERATE_WRAPPERS,
   /// A Protobuf field of a wrapper type is an optional primitive, and not a struct.

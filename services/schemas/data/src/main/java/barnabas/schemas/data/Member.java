@@ -20,11 +20,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param getter returns null if the datum has no value for the field
 /// @param setter is not called for null
+/// @param holdsNull whether a reader can tell null from 0, false or an empty value
 record Member<D>(
     String name,
     Mapping mapping,
     Function<D, @Nullable Object> getter,
-    BiConsumer<D, Object> setter) {
+    BiConsumer<D, Object> setter,
+    boolean holdsNull) {
+
+  Member(
+      String name,
+      Mapping mapping,
+      Function<D, @Nullable Object> getter,
+      BiConsumer<D, Object> setter) {
+    this(name, mapping, getter, setter, true);
+  }
 
   /// @param empty creates a datum without values
   static <D> Mapping struct(
@@ -147,6 +157,14 @@ record Member<D>(
             : optional && options.contains(DataOption.KEEP_NULLS)
                 ? struct.getWithoutDefault(field.name())
                 : struct.get(field);
+    if (value == null
+        && field != null
+        && !holdsNull
+        && options.contains(DataOption.REFUSE_LOST_NULLS)) {
+      throw within(
+          new DataException(
+              "the Protobuf field can't hold null; allow.null.as.empty=true writes 0, false or an empty value"));
+    }
     try {
       Object written = mapping.write(value == null && !optional ? defaultValue() : value);
       if (written != null) {

@@ -133,7 +133,8 @@ final class ProtobufMapper {
         field.getName(),
         field(field),
         message -> get(message, field),
-        (message, datum) -> ((Message.Builder) message).setField(field, datum));
+        (message, datum) -> ((Message.Builder) message).setField(field, datum),
+        field.hasPresence());
   }
 
   private Mapping field(FieldDescriptor field) {
@@ -208,7 +209,10 @@ final class ProtobufMapper {
                       .encoded(
                           datum -> new BigInteger(Long.toUnsignedString((long) datum)),
                           ProtobufMapper::notNegative)
-                  : Mapping.primitive(Type.INT64);
+                  : options.contains(DataOption.REFUSE_NEGATIVE_UINT64)
+                      ? Mapping.primitive(Type.INT64)
+                          .encoded(ProtobufMapper::signed, ProtobufMapper::notNegative)
+                      : Mapping.primitive(Type.INT64);
           case FLOAT -> Mapping.primitive(Type.FLOAT32);
           case DOUBLE -> Mapping.primitive(Type.FLOAT64);
           case BOOL -> Mapping.primitive(Type.BOOLEAN);
@@ -253,6 +257,15 @@ final class ProtobufMapper {
       throw new DataException(value + " does not fit an unsigned 32-bit integer");
     }
     return ((Long) value).intValue();
+  }
+
+  private static Object signed(Object datum) {
+    if ((long) datum < 0) {
+      throw new DataException(
+          Long.toUnsignedString((long) datum)
+              + " does not fit INT64; allow.negative.uint64=true reads it as a negative number");
+    }
+    return datum;
   }
 
   private static Object notNegative(Object value) {
