@@ -55,6 +55,11 @@ public final class RegistryOptions {
     return url == null ? reported(connecting) : at(RestEndpoint.checkedUrl(URL, url), connecting);
   }
 
+  /// Whether the registry is that of the brokers, and not one that the user has named.
+  boolean isOfCluster() {
+    return url == null;
+  }
+
   Registry connect(ConnectionOptions connecting) {
     RestEndpoint rest = endpoint(connecting);
     return new Registry(rest, rest.unauthorized());

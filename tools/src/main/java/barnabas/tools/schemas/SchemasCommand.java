@@ -245,6 +245,10 @@ public record SchemasCommand(Terminal terminal) {
               names = "--permanent",
               description = "Delete the schemas too: their records can no longer be decoded.")
           boolean permanent,
+      @Option(
+              names = "--force",
+              description = "With --permanent: although the subject's topic has records.")
+          boolean force,
       @Parameters(index = "0", paramLabel = "SUBJECT", description = "The subject.") String subject,
       @Parameters(
               index = "1",
@@ -258,6 +262,9 @@ public record SchemasCommand(Terminal terminal) {
     SchemaVersion one = version == null ? null : registry.version(subject, wanted);
     if (one == null && registry.numbers(subject, true).isEmpty()) {
       throw registry.missing(subject);
+    }
+    if (permanent && !force && where.isOfCluster()) {
+      SubjectTopic.requireEmpty(here, subject);
     }
     path += one == null ? "" : "/versions/" + one.version();
     if (!here.dryRun

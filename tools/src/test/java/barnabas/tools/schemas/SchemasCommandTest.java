@@ -195,6 +195,15 @@ class SchemasCommandTest {
   }
 
   @Test
+  void schemasOfATopicWithRecordsAreDeletedPermanentlyOnlyByForce() {
+    schemas("register", "used-value", file("1.avsc", record("Used", ID))).done();
+    broker.input("a record", "produce", "used").done();
+
+    assertThat(schemas("delete", "used-value", "--permanent").refused()).contains("--force");
+    schemas("delete", "used-value", "--permanent", "--force").done();
+  }
+
+  @Test
   void versionsAndSubjectsAreDeletedSoftlyOrPermanently() {
     String second = file("2.avsc", record("Gone", ID, NOTE));
     schemas("register", "gone", file("1.avsc", record("Gone", ID)), second).done();
