@@ -7,6 +7,7 @@ import barnabas.host.child.SupervisorLoop;
 import barnabas.host.os.HostMeter;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.process.ServiceState;
+import barnabas.quorum.Identity;
 import barnabas.security.options.Options;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;
 import barnabas.wire.Problem;
@@ -25,11 +26,13 @@ public final class RunningConnect implements RunningService<ConnectWorker> {
       new SupervisorLoop("connect", reason -> status = status(ServiceState.FAILED, reason));
   private final JavaPrograms programs;
   private final Supervisor supervisor;
+  private final boolean always;
 
   /// @param jars has the folders `installer` and `worker`
   /// @param always whether a worker runs without plugins too
   public RunningConnect(
       Path jars, ConnectConfig plans, boolean always, Node node, HostMeter meter) {
+    this.always = always;
     this.programs = new JavaPrograms(jars, plans, node, thread.loop());
     this.supervisor = new Supervisor(thread.loop(), programs, always, meter, next -> status = next);
     meter.gauges("connect", () -> status.metrics());
@@ -37,6 +40,11 @@ public final class RunningConnect implements RunningService<ConnectWorker> {
 
   @Override
   public void configure(boolean wanted, Map<String, String> configs, ClusterImage image) {
+    if (!always && Identity.isRehearsal(image.clusterId())) {
+      // The connectors would consume the original's replication slots, and write to its sinks.
+      suspend("this cluster is a rehearsal; connect.enable=true runs its connectors");
+      return;
+    }
     List<String> plugins = Options.elements(configs.getOrDefault(PLUGINS, ""));
     thread.loop().post(() -> supervisor.want(plugins));
   }
