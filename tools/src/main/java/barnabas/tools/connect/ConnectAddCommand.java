@@ -44,6 +44,22 @@ public final class ConnectAddCommand implements Runnable {
       description = "The connector's class, if the plugin has several.")
   @Nullable String className;
 
+  @Option(
+      names = "--dead-letters",
+      description =
+          "A sink sends a record that it can't read to the topic dead-letters.NAME, and continues. By default it stops at that record.")
+  boolean deadLetters;
+
+  @Option(
+      names = "--resume",
+      description = "Continues at the offsets of a removed connector of this name.")
+  boolean resume;
+
+  @Option(
+      names = "--reset-offsets",
+      description = "Deletes the offsets of a removed connector of this name.")
+  boolean resetOffsets;
+
   @Mixin SettingOptions options = new SettingOptions();
   @Mixin PluginOptions libraries = new PluginOptions();
   @Mixin ConnectionOptions here = new ConnectionOptions();
@@ -56,6 +72,9 @@ public final class ConnectAddCommand implements Runnable {
 
   @Override
   public void run() {
+    if (resume && resetOffsets) {
+      throw ToolFailure.usage("give either --resume or --reset-offsets");
+    }
     SortedMap<String, String> settings = options.given(terminal);
     String asked =
         className != null ? className : settings.getOrDefault(ConnectorSettings.CLASS, "");
@@ -78,17 +97,54 @@ public final class ConnectAddCommand implements Runnable {
       settings.put(ConnectorSettings.NAME, connector);
       ConnectorSettings.bind(settings, chosen);
       if (chosen.type().equals("sink")) {
-        SinkDefaults.addDeadLetters(settings, connector);
+        if (deadLetters || DeadLetterTopic.isAskedFor(settings)) {
+          SinkDefaults.addDeadLetters(settings, connector);
+        }
+      } else if (deadLetters) {
+        throw ToolFailure.usage("only a sink can have --dead-letters");
       } else if (chosen.name().startsWith("io.debezium.")) {
         // With Debezium's default of 500 ms, a change may take over a second to reach its topic.
         settings.putIfAbsent("poll.interval.ms", "50");
       }
       if (options.check(rest, settings, terminal)) {
         DeadLetterTopic.create(workers.admin(), settings);
-        rest.send("POST", "/connectors", Map.of("name", connector, "config", settings));
-        ConnectorStateWait.await(workers, connector.strip(), "added", terminal);
+        create(workers, connector, settings);
+        ConnectorStateWait.await(workers, connector.strip(), "added", terminal, "STOPPED");
       }
     }
+  }
+
+  /// Connect shows offsets only for a connector that exists, so the connector is created stopped.
+  private void create(ConnectWorkers workers, String connector, Map<String, String> settings) {
+    ConnectRest rest = workers.any();
+    rest.send(
+        "POST",
+        "/connectors",
+        Map.of(
+            "name",
+            connector,
+            "config",
+            settings,
+            "initial_state",
+            resume ? "RUNNING" : "STOPPED"));
+    if (resume) {
+      return;
+    }
+    String path = ConnectRest.path(connector.strip());
+    try {
+      if (!rest.get(path + "/offsets").at("offsets").elements().isEmpty()) {
+        if (!resetOffsets) {
+          throw new ToolFailure(
+              "a removed connector named %s has left offsets, and this one would skip the records before them; give --resume, --reset-offsets or another --name"
+                  .formatted(connector));
+        }
+        rest.send("DELETE", path + "/offsets", null);
+      }
+    } catch (ToolFailure e) {
+      rest.send("DELETE", path, null);
+      throw e;
+    }
+    rest.send("PUT", path + "/resume", null);
   }
 
   private static ConnectorClass choose(

@@ -96,7 +96,7 @@ public record ConnectCommand(Terminal terminal) {
   }
 
   @Command(
-      description = "Removes a connector. A new one of that name resumes at its offsets.",
+      description = "Removes a connector. Its offsets stay, for add --resume.",
       footer = "  ./barnabas connect remove postgres --reset-offsets")
   void remove(
       @Mixin ChangeOptions here,

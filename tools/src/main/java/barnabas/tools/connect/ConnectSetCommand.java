@@ -54,6 +54,9 @@ public final class ConnectSetCommand implements Runnable {
       }
       all.putAll(changes);
       all.put(ConnectorSettings.NAME, name);
+      if (!options.dryRun && changes.keySet().stream().anyMatch(key -> key.startsWith("errors."))) {
+        DeadLetterTopic.create(workers.admin(), all);
+      }
       options.replace(workers, name, all, "changed", terminal);
     }
   }

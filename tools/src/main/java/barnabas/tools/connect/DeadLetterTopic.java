@@ -1,34 +1,67 @@
 package barnabas.tools.connect;
 
 import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Configs;
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.ConfigAdmin;
 import barnabas.wire.CreateTopicsResponse.CreatableTopicResult;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 import java.util.Map;
 
-/// Creates a sink's dead-letter topic before Connect does, with a higher size limit. A dead letter
-/// is a record plus a stack trace, so it may exceed the default limit, and Connect drops dead
-/// letters that the topic rejects.
+/// Creates a sink's dead-letter topic before Connect does, with a higher size limit and unlimited
+/// retention. A dead letter is a record plus a stack trace, so it may exceed the default limit, and
+/// Connect drops dead letters that the topic rejects.
 final class DeadLetterTopic {
   private static final String KEY = "errors.deadletterqueue.topic.";
+  private static final String LIMIT = "max.message.bytes";
 
   /// The maximum size that a worker's producer sends.
-  private static final Map<String, String> CONFIGS = Map.of("max.message.bytes", "33554432");
+  private static final int RECORD_BYTES_MAX = 32 << 20;
+
+  private static final Map<String, String> CONFIGS =
+      Map.of(LIMIT, "" + RECORD_BYTES_MAX, "retention.ms", "-1", "retention.bytes", "-1");
 
   private DeadLetterTopic() {}
 
-  /// An existing topic is not changed. If this user may not create it, that is left to Connect.
+  /// Whether a sink's settings name a dead-letter topic, or let the sink skip records.
+  static boolean isAskedFor(Map<String, String> settings) {
+    return settings.containsKey(KEY + "name")
+        || settings.getOrDefault("errors.tolerance", "").equalsIgnoreCase("all");
+  }
+
+  /// An existing topic is not changed.
   ///
   /// @param settings validated settings of a connector
+  /// @throws ToolFailure if the topic can't be created, or would reject large dead letters
   static void create(BlockingAdmin admin, Map<String, String> settings) {
     String name = settings.getOrDefault(KEY + "name", "").strip();
-    String replicas = settings.getOrDefault(KEY + "replication.factor", "").strip();
-    if (name.matches("[\\w.-]+") && replicas.matches("-1|\\d{1,3}")) {
-      var _ =
-          admin.askUnless(
-              List.of(ErrorCode.TOPIC_ALREADY_EXISTS, ErrorCode.TOPIC_AUTHORIZATION_FAILED),
-              CreatableTopicResult.DEFAULT,
-              (one, reply) -> one.createTopic(name, 1, Short.parseShort(replicas), CONFIGS, reply));
+    String replicas = settings.getOrDefault(KEY + "replication.factor", "-1").strip();
+    if (!name.matches("[\\w.-]+") || !replicas.matches("-1|\\d{1,3}")) {
+      return;
+    }
+    if (Lookups.topic(admin, name) != null) {
+      requireLargeEnough(admin, name);
+      return;
+    }
+    var _ =
+        admin.askUnless(
+            List.of(ErrorCode.TOPIC_ALREADY_EXISTS),
+            CreatableTopicResult.DEFAULT,
+            (one, reply) -> one.createTopic(name, 1, Short.parseShort(replicas), CONFIGS, reply));
+  }
+
+  private static void requireLargeEnough(BlockingAdmin admin, String name) {
+    if (Configs.describe(admin, ConfigAdmin.Resource.topic(name)).stream()
+        .anyMatch(
+            one ->
+                one.name().equals(LIMIT)
+                    && one.value() instanceof String bytes
+                    && Long.parseLong(bytes) < RECORD_BYTES_MAX)) {
+      throw new ToolFailure(
+          "Connect would drop dead letters that are too large for %s; run './barnabas topics alter %s --config %s=%d', or set %sname to another topic"
+              .formatted(name, name, LIMIT, RECORD_BYTES_MAX, KEY));
     }
   }
 }

@@ -1,5 +1,6 @@
 package barnabas.tools.connect;
 
+import barnabas.connect.ConnectorDefaults;
 import barnabas.tools.output.Terminal;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -65,7 +66,9 @@ final class SettingOptions {
   boolean check(ConnectRest rest, Map<String, String> all, Terminal terminal) {
     ConnectorSettings.check(rest, all, terminal);
     if (dryRun) {
-      ConnectorSettings.print(all, terminal);
+      Map<String, String> stored = ConnectorDefaults.missingFrom(all);
+      stored.putAll(all);
+      ConnectorSettings.print(stored, terminal);
     }
     return !dryRun;
   }

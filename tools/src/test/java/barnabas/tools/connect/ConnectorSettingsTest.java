@@ -120,6 +120,25 @@ class ConnectorSettingsTest {
   }
 
   @Test
+  void aColumnInAQueryIsNoSecretButAQuotedPasswordIs() {
+    for (String query :
+        List.of(
+            "SELECT * FROM users WHERE has_password = 1",
+            "has_token = true AND secret = other.secret")) {
+      ConnectorSettings.refuseSecrets(Map.of("query", query));
+    }
+
+    for (String query :
+        List.of(
+            "SELECT 1 FROM users WHERE password = 'tiger'",
+            "SELECT * FROM dblink('user=a password=tiger', 'q')",
+            "a=1&token=tiger")) {
+      assertThat(ConnectorSettings.shown(Map.of("query", query)).get("query"))
+          .doesNotContain("tiger");
+    }
+  }
+
+  @Test
   void aSinkHasDeadLettersUnlessItsUserSaysOtherwise() {
     Map<String, String> usual = new TreeMap<>();
     Map<String, String> strict = new TreeMap<>(Map.of("errors.tolerance", "none"));

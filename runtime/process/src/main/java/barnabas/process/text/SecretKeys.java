@@ -26,6 +26,13 @@ public final class SecretKeys {
               + ")\\s*=\\s*+[\"']?+)(?!\\$\\{)(?:(?<=\")[^\"]+|[^\"'&;\\s]+)"
               + "|(?<user>//(?!\\$\\{)[^/:@\\s]+:)(?!\\$\\{)[^/\\s]+(?=@)");
 
+  /// In SQL, only a quoted text can be a secret: `has_password = 1` compares a column.
+  private static final Pattern SQL_VALUE =
+      Pattern.compile("(?is)[\\s(]*(select|with|insert|update|delete)\\s.*");
+
+  private static final Pattern SQL_KEY =
+      Pattern.compile("(?i)(.*[._])?(query|query[._]suffix|where|condition)");
+
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
 
   private SecretKeys() {}
@@ -48,6 +55,22 @@ public final class SecretKeys {
     if (WHOLLY_SECRET.matcher(key).matches() && !value.matches("|true|false")) {
       return REFERENCE.matcher(value).find() ? value : HIDDEN;
     }
-    return SECRET_PART.matcher(value).replaceAll("${name}${user}" + HIDDEN);
+    // A query without spaces is that of a URL.
+    boolean sql =
+        SQL_VALUE.matcher(value).matches()
+            || (SQL_KEY.matcher(key).matches() && value.contains(" "));
+    return SECRET_PART
+        .matcher(value)
+        .replaceAll(
+            part -> {
+              String name = part.group("name");
+              boolean comparison =
+                  sql
+                      && name != null
+                      && !name.matches("(?s).*[\"']")
+                      && value.chars().limit(part.start()).filter(each -> each == '\'').count() % 2
+                          == 0;
+              return comparison ? "$0" : "${name}${user}" + HIDDEN;
+            });
   }
 }

@@ -52,7 +52,11 @@ final class AvroPipelineTest {
       }
       Program.Ended created = cli.feed(QUERIES, "sql");
       assertThat(created.code()).as(created.output()).isZero();
-      cli.run("connect add " + PostgresPipelineTest.SINK + " --file " + sinkSettings(shop));
+      cli.run(
+          "connect add "
+              + PostgresPipelineTest.SINK
+              + " --dead-letters --file "
+              + sinkSettings(shop));
 
       awaitTotals(database);
 

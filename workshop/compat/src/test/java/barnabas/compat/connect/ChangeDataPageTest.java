@@ -50,7 +50,11 @@ final class ChangeDataPageTest {
       cli.run(source + " --set table.include.list=public.orders,public.kinds");
       awaitRecords(broker, Shop.TOPIC, 2);
       String row = sql(cli, statements.get(1));
-      cli.run("connect add " + PostgresPipelineTest.SINK + " --file " + sinkSettings(shop));
+      cli.run(
+          "connect add "
+              + PostgresPipelineTest.SINK
+              + " --dead-letters --file "
+              + sinkSettings(shop));
 
       assertThat(row).contains("tea", "10.50", "2026-03-01T08:30:00.000");
       AvroPipelineTest.awaitTotals(database);

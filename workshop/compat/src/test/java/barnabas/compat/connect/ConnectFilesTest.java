@@ -55,7 +55,9 @@ public class ConnectFilesTest {
       aKilledWorkerGoesOnWhereItWas();
       theLargestRecordBecomesADeadLetterToo();
 
+      aSinkThatSkipsMostRecordsIsAProblem();
       cli.run("connect remove lines");
+      aRemovedConnectorsOffsetsNeedAChoice();
       assertThat(cli.attempt("connect plugins remove " + PLUGIN).output())
           .contains("out uses this plugin");
       cli.run("connect remove out");
@@ -90,7 +92,7 @@ public class ConnectFilesTest {
   private void aSinkThatFailsIsRestartedUntilItWorks() throws IOException {
     Program.Ended added =
         cli.attempt(
-            "connect add --class FileStreamSink --name out --set topics=lines",
+            "connect add --class FileStreamSink --name out --dead-letters --set topics=lines",
             "--set",
             "file=" + out());
     assertThat(added.code()).isOne();
@@ -185,6 +187,27 @@ public class ConnectFilesTest {
     Scenarios.await(
         "a large dead letter",
         () -> cli.run("consume dead-letters.out").lines().anyMatch(line -> line.startsWith("xxx")));
+  }
+
+  private void aSinkThatSkipsMostRecordsIsAProblem() {
+    assertThat(cli.attempt("cluster --json").output()).doesNotContain("connector_skipping");
+
+    cli.feed("no JSON\n".repeat(10), "produce lines");
+
+    Scenarios.await(
+        "the problem", () -> cli.attempt("cluster --json").output().contains("connector_skipping"));
+  }
+
+  private void aRemovedConnectorsOffsetsNeedAChoice() {
+    String add =
+        "connect add --class FileStreamSource --name lines --set topic=again --set file="
+            + folder.resolve("in");
+
+    assertThat(cli.attempt(add).output()).contains("has left offsets", "--resume");
+    cli.run(add + " --reset-offsets");
+
+    Scenarios.await("the first line", () -> cli.attempt("consume again").output().contains("one"));
+    cli.run("connect remove lines");
   }
 
   /// As a browser does whose page has pointed its own name at this machine.

@@ -125,7 +125,7 @@ final class IcebergSinkTest {
         Files.writeString(
             folder.resolve("lake.properties"),
             SETTINGS.formatted(topic, broker.address(), catalog()) + storage);
-    cli.run("connect add " + plugin + " --name lake --file", file.toString());
+    cli.run("connect add " + plugin + " --name lake --dead-letters --file", file.toString());
   }
 
   private void send() throws Exception {

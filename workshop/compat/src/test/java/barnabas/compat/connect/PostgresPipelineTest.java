@@ -61,7 +61,7 @@ final class PostgresPipelineTest {
     var firstRow = CompletableFuture.supplyAsync(() -> firstRowMs(startNanos));
     printed.add(cli.run("connect add " + Shop.PLUGIN + "3.7.1.Final --file " + shop.settings()));
     System.out.printf("from no broker and no plugin to the first row: %d ms%n", firstRow.get());
-    printed.add(cli.run("connect add " + SINK + " --file " + sinkSettings()));
+    printed.add(cli.run("connect add " + SINK + " --dead-letters --file " + sinkSettings()));
     await(
         "the sink to create its table",
         RECOVERY_S,

@@ -125,6 +125,66 @@ final class PostgresSourceTest {
     }
   }
 
+  @Test
+  void nullsLargeValuesAndTruncatesArriveByDefault() throws Exception {
+    shop.database.sql(
+        """
+        CREATE TABLE people (id int PRIMARY KEY, consent boolean DEFAULT true, story text, age int);
+        ALTER TABLE people ALTER story SET STORAGE EXTERNAL;
+        INSERT INTO people VALUES (1, NULL, repeat('x', 9000), 1);
+        GRANT SELECT ON people TO debezium;
+        CREATE PUBLICATION people FOR TABLE people;
+        """);
+    addPeople("people", "");
+    addPeople(
+        "flat",
+        """
+        value.converter=org.apache.kafka.connect.json.JsonConverter
+        value.converter.schemas.enable=false
+        transforms=row,drop
+        transforms.row.type=io.debezium.transforms.ExtractNewRecordState
+        transforms.drop.type=org.apache.kafka.connect.transforms.ReplaceField$Value
+        transforms.drop.exclude=story
+        """);
+    try (var people = new Changes(broker, "people.public.people");
+        var flat = new Changes(broker, "flat.public.people")) {
+      people.await(1);
+      flat.await(1);
+
+      shop.database.sql("UPDATE people SET age = 2");
+      people.await(2);
+      shop.database.sql("TRUNCATE people; INSERT INTO people VALUES (2, false, NULL, NULL)");
+
+      var changes = people.await(4).stream().map(one -> Changes.payload(one.value())).toList();
+      assertThat(changes).map(one -> one.get("op").asText()).containsExactly("r", "u", "t", "c");
+      assertThat(changes.subList(0, 2))
+          .allSatisfy(
+              one -> {
+                assertThat(one.at("/after/consent")).hasToString("null");
+                assertThat(one.at("/after/story").asText()).hasSize(9000);
+              });
+      assertThat(flat.await(3))
+          .map(ConsumerRecord::value)
+          .containsExactly(
+              "{\"id\":1,\"consent\":null,\"age\":1}",
+              "{\"id\":1,\"consent\":null,\"age\":2}",
+              "{\"id\":2,\"consent\":false,\"age\":null}");
+      assertThat(cli.run("topics describe people.public.people"))
+          .containsPattern("retention.ms\\W+-1");
+    }
+  }
+
+  private static void addPeople(String name, String more) throws Exception {
+    Path file =
+        Files.writeString(
+            shop.folder.resolve(name + ".properties"),
+            Files.readString(shop.settings())
+                    .replace("=shop", "=" + name)
+                    .replace(".orders", ".people")
+                + more);
+    cli.run("connect add postgres --set publication.name=people --file " + file);
+  }
+
   /// What `connect add` says to one wrong setting, once it is clear that nothing was started.
   private static String refusal(String setting) {
     Program.Ended ended =

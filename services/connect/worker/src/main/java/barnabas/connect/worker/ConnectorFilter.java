@@ -16,8 +16,8 @@ import java.util.Set;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.health.ConnectClusterState;
 
-/// Applies the limits of [ConnectorRequest] before Connect stores anything, and adds the
-/// [AuditSubject] to the response.
+/// Applies the limits and defaults of [ConnectorRequest] before Connect stores anything, and adds
+/// the [AuditSubject] to the response.
 final class ConnectorFilter implements ContainerRequestFilter, ContainerResponseFilter {
   private static final Set<String> CHANGING = Set.of("POST", "PUT", "PATCH", "DELETE");
 
@@ -44,6 +44,7 @@ final class ConnectorFilter implements ContainerRequestFilter, ContainerResponse
     if (change == null) {
       return;
     }
+    request.setEntityStream(new ByteArrayInputStream(change.withDefaults(body, path.size() == 1)));
     String className = change.settings().getOrDefault("connector.class", "");
     request.setProperty(AuditSubject.HEADER, AuditSubject.encode(change.name(), className));
     ConnectorRequest.Refusal refusal = change.refusal();

@@ -6,6 +6,7 @@ import barnabas.connect.worker.Report.Part;
 import barnabas.process.Message.Kind;
 import barnabas.process.Parent;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ final class ConnectorMonitor {
   private final long startedNanos = System.nanoTime();
   private final ScheduledExecutorService thread = thread("watch");
   private final Map<ConnectorTaskId, Restarts> restarts = new ConcurrentHashMap<>();
+  private final Map<ConnectorTaskId, SkippedRecords> skipped = new HashMap<>();
   private volatile List<String> ownConnectors = List.of();
 
   ConnectorMonitor(
@@ -131,16 +133,24 @@ final class ConnectorMonitor {
   private void poll() {
     List<Report> reports = reports();
     Set<ConnectorTaskId> own = new HashSet<>();
+    var meters = new TaskMeters(herder.connectMetrics().metrics());
     for (Report report : reports) {
       for (Part part : report.parts()) {
         if (part.worker().equals(worker)) {
           var id = new ConnectorTaskId(report.name(), part.task());
           own.add(id);
           restartIfDue(id, part);
+          if (skipped
+                  .computeIfAbsent(id, _ -> new SkippedRecords())
+                  .observe(meters.skipped(report.name(), part.task()))
+              && part.state().equals("RUNNING")) {
+            reporter.reportSkipping(report.name(), part);
+          }
         }
       }
     }
     restarts.keySet().retainAll(own);
+    skipped.keySet().retainAll(own);
     ownConnectors =
         own.stream()
             .filter(id -> id.task() == Part.CONNECTOR)

@@ -2,9 +2,11 @@ package barnabas.connect.worker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.connect.ConnectorDefaults;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +63,20 @@ record ConnectorRequest(String name, Map<String, String> settings, boolean creat
     return new ConnectorRequest(name, merged(Map.of(), parse(body)), !exempt);
   }
 
+  /// The request's body, with the [ConnectorDefaults] that its settings lack.
+  ///
+  /// @param wrapped whether the body has the settings in its field `config`
+  byte[] withDefaults(byte[] body, boolean wrapped) throws IOException {
+    Map<String, String> missing = ConnectorDefaults.missingFrom(settings);
+    JsonNode json = parse(body);
+    if (missing.isEmpty()
+        || !((wrapped ? json.path("config") : json) instanceof ObjectNode config)) {
+      return body;
+    }
+    missing.forEach(config::put);
+    return JSON.writeValueAsBytes(json);
+  }
+
   /// Null if it may be passed on to Connect.
   @Nullable Refusal refusal() throws IOException {
     if (creates && name.length() > NAME_LETTERS_MAX) {
@@ -69,7 +85,9 @@ record ConnectorRequest(String name, Map<String, String> settings, boolean creat
     }
     // The name is in the record's key, and among the settings.
     int bytesMax = RECORD_BYTES_MAX - OVERHEAD_BYTES - 2 * name.getBytes(UTF_8).length;
-    int bytes = JSON.writeValueAsBytes(settings).length;
+    Map<String, String> stored = ConnectorDefaults.missingFrom(settings);
+    stored.putAll(settings);
+    int bytes = JSON.writeValueAsBytes(stored).length;
     return bytes <= bytesMax
         ? null
         : new Refusal(

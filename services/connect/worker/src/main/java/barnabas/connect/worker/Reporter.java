@@ -50,6 +50,19 @@ final class Reporter {
     send(Kind.HEARTBEAT);
   }
 
+  /// Adds a problem to the next [#report].
+  void reportSkipping(String connector, Part part) {
+    send(
+        Kind.HEALTH,
+        "connector_skipping",
+        connector,
+        "The %s skips most of its records".formatted(name(connector, part)),
+        "a converter, a transform or the connector refuses them, and errors.tolerance is all",
+        "A dead letter's headers have the reason. './barnabas connect describe %s' shows the dead-letter topic and the converters."
+            .formatted(connector),
+        "-1");
+  }
+
   /// Failures are logged when their restart is scheduled.
   private void reportChanges(List<Report> reports) {
     Map<String, String> now = new HashMap<>();

@@ -17,24 +17,28 @@ final class TaskMeters {
   private static final Set<String> RATES =
       Set.of("source-record-write-rate", "sink-record-send-rate");
 
+  private static final Set<String> READ =
+      Set.of("source-record-poll-total", "sink-record-read-total");
+  private static final Set<String> ERRORS = Set.of("total-record-errors");
+
+  private final Map<Task, Double> read = new HashMap<>();
+  private final Map<Task, Double> errors = new HashMap<>();
   private final Map<Task, Double> totals = new HashMap<>();
   private final Map<Task, Double> rates = new HashMap<>();
 
   private record Task(@Nullable String connector, @Nullable String number) {}
 
   TaskMeters(Metrics metrics) {
-    metrics
-        .metrics()
-        .forEach(
-            (name, metric) -> {
-              boolean total = TOTALS.contains(name.name());
-              if ((total || RATES.contains(name.name()))
-                  && metric.metricValue() instanceof Double value
-                  && Double.isFinite(value)) {
-                var task = new Task(name.tags().get("connector"), name.tags().get("task"));
-                (total ? totals : rates).put(task, value);
-              }
-            });
+    collect(metrics, TOTALS, totals);
+    collect(metrics, RATES, rates);
+    collect(metrics, READ, read);
+    collect(metrics, ERRORS, errors);
+  }
+
+  SkippedRecords.Totals skipped(String connector, int task) {
+    var key = new Task(connector, "" + task);
+    return new SkippedRecords.Totals(
+        read.getOrDefault(key, 0.0).longValue(), errors.getOrDefault(key, 0.0).longValue());
   }
 
   long records(String connector, int task) {
@@ -66,5 +70,18 @@ final class TaskMeters {
       // Its task has just ended.
       return null;
     }
+  }
+
+  private static void collect(Metrics metrics, Set<String> names, Map<Task, Double> values) {
+    metrics
+        .metrics()
+        .forEach(
+            (name, metric) -> {
+              if (names.contains(name.name())
+                  && metric.metricValue() instanceof Double value
+                  && Double.isFinite(value)) {
+                values.put(new Task(name.tags().get("connector"), name.tags().get("task")), value);
+              }
+            });
   }
 }

@@ -1,5 +1,6 @@
 package barnabas.connect.worker;
 
+import barnabas.connect.ConnectorDefaults;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -73,6 +74,8 @@ final class WorkerSettings {
             });
     settings.put("key.converter", JsonConverter.class.getName());
     settings.put("value.converter", JsonConverter.class.getName());
+    settings.put("key.converter." + ConnectorDefaults.REPLACE_NULL, "false");
+    settings.put("value.converter." + ConnectorDefaults.REPLACE_NULL, "false");
     settings.put("exactly.once.source.support", "enabled");
     settings.put("consumer.isolation.level", "read_committed");
     // Kafka's 60 s, 45 s and 5 min would be the delay of the lag, and the pause after a crash.
