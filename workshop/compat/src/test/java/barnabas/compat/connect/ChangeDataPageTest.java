@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 /// Runs the statements and settings of docs/develop/sql-change-data.md, with Debezium's defaults.
 @Tag("connectors")
 final class ChangeDataPageTest {
+  private static final String ADD_SINK =
+      "connect add " + PostgresPipelineTest.SINK + " --dead-letters --file ";
   private static final String AVRO = "io.confluent.connect.avro.AvroConverter";
 
   /// A key of two columns, and the page's table of types.
@@ -50,11 +52,7 @@ final class ChangeDataPageTest {
       cli.run(source + " --set table.include.list=public.orders,public.kinds");
       awaitRecords(broker, Shop.TOPIC, 2);
       String row = sql(cli, statements.get(1));
-      cli.run(
-          "connect add "
-              + PostgresPipelineTest.SINK
-              + " --dead-letters --file "
-              + sinkSettings(shop));
+      cli.run(ADD_SINK + sinkSettings(shop));
 
       assertThat(row).contains("tea", "10.50", "2026-03-01T08:30:00.000");
       AvroPipelineTest.awaitTotals(database);
