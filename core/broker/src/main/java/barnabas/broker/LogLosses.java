@@ -7,6 +7,7 @@ import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.LogReport;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
+import barnabas.wire.Problem;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,12 +25,14 @@ import org.slf4j.LoggerFactory;
 ///   copied from their leaders
 /// @param offline unreplicated logs whose directory is gone; they wait for it to come back
 /// @param reports the logs that the controller must compare with other replicas
+/// @param problems the losses that no other replica can make up for
 record LogLosses(
     List<PartitionId> shortened,
     List<PartitionId> absent,
     List<PartitionId> lost,
     Set<LogId> offline,
-    SortedMap<LogReport.Condition, List<RegisterWithLogs.Log>> reports) {
+    SortedMap<LogReport.Condition, List<RegisterWithLogs.Log>> reports,
+    List<Problem> problems) {
   private static final Logger LOG = LoggerFactory.getLogger(LogLosses.class);
 
   /// Compares what recovery found with the metadata, and logs what is missing.
@@ -65,7 +68,12 @@ record LogLosses(
             unexpected.summary());
       }
       return new LogLosses(
-          partitions(shortened), partitions(absent.ids()), partitions(stale), Set.of(), reports);
+          partitions(shortened),
+          partitions(absent.ids()),
+          partitions(stale),
+          Set.of(),
+          reports,
+          LogReports.problems(image, directories, absent.ids()));
     }
     boolean mayReturn = own.outdated().isEmpty() && !own.replacesLostNode(image);
     AbsentLogs offline =
@@ -91,7 +99,12 @@ record LogLosses(
           lost.summary());
     }
     return new LogLosses(
-        partitions(shortened), List.of(), partitions(lost.ids()), offline.ids(), reports);
+        partitions(shortened),
+        List.of(),
+        partitions(lost.ids()),
+        offline.ids(),
+        reports,
+        LogReports.problems(image, directories, lost.ids()));
   }
 
   /// Logs in directories that were away, of which this broker may have had another copy meanwhile:

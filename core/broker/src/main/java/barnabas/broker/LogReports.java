@@ -12,6 +12,8 @@ import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionLookup;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
+import barnabas.wire.Problem;
+import barnabas.wire.ProblemKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -87,6 +89,55 @@ final class LogReports {
                     end);
               }
             });
+  }
+
+  /// One problem for each topic that may have lost the end of a partition's only log. Consumers
+  /// meet no error there, since new records take those offsets.
+  static List<Problem> problems(
+      ClusterImage image, List<LogDirectory> directories, Set<LogId> absent) {
+    SortedMap<LogId, String> losses = new TreeMap<>();
+    for (LogDirectory directory : directories) {
+      for (FoundLog found : directory.foundLogs()) {
+        if (found.loss() == Loss.END) {
+          losses.put(
+              found.log(),
+              "from offset %d on, since %s is damaged"
+                  .formatted(found.endOffset(), directory.path()));
+        }
+      }
+      directory
+          .lostFolders()
+          .forEach(
+              (log, end) -> {
+                if (absent.contains(log) && end > 0) {
+                  losses.put(
+                      log,
+                      "up to offset %d at least, since its folder in %s is gone"
+                          .formatted(end, directory.path()));
+                }
+              });
+    }
+    SortedMap<String, Problem> problems = new TreeMap<>();
+    losses.forEach(
+        (log, where) -> {
+          if (image.topic(log.topicId()) instanceof Topic topic
+              && image.partition(new PartitionId(log.topicId(), log.partition()))
+                  instanceof PartitionState state
+              && state.replicas().size() == 1) {
+            problems.putIfAbsent(topic.name(), problem(topic.name(), log.partition(), where));
+          }
+        });
+    return List.copyOf(problems.values());
+  }
+
+  private static Problem problem(String topic, int partition, String where) {
+    return new Problem(
+        ProblemKind.RECORDS_LOST,
+        topic,
+        "Topic %s may have lost records that no other node has".formatted(topic),
+        "partition %d lacks any records %s. The node's log names all such partitions"
+            .formatted(partition, where),
+        "Check the disk, write the records again or restore a backup, and check the offsets of the topic's groups. This problem ends after a day, or with the node's next start.");
   }
 
   private static List<String> ends(ClusterImage image, LogDirectory directory, Loss loss) {

@@ -1,5 +1,6 @@
 package barnabas.broker;
 
+import barnabas.broker.shard.Shard;
 import barnabas.log.directory.LogDirectory;
 import barnabas.metadata.command.Command;
 import barnabas.metadata.command.RegisterBroker;
@@ -21,6 +22,9 @@ final class Registration {
   private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
   private static final int TIMEOUT_MS = 10_000;
   private static final long RETRY_MS = 250;
+
+  /// A report lasts for two intervals, and so for a day.
+  private static final long LOSS_INTERVAL_MS = 12 * 3_600_000;
 
   private final NodeContext node;
   private final NodeListeners listeners;
@@ -113,6 +117,14 @@ final class Registration {
     Verdict verdict = answer.refusal();
     String reason = "not registered: " + verdict.message();
     if (!verdict.refused()) {
+      Shard first = node.shards().getFirst();
+      first
+          .loop()
+          .post(
+              () ->
+                  losses
+                      .problems()
+                      .forEach(each -> first.problems().report(each, LOSS_INTERVAL_MS)));
       own.registered(() -> outcome.done(answer.brokerEpoch()));
     } else if (verdict.code() == ErrorCode.STALE_BROKER_EPOCH) {
       LOG.warn("{} The log directories are compared with the metadata again.", reason);

@@ -7,6 +7,8 @@ import barnabas.log.recovery.Loss;
 import barnabas.metadata.command.ElectLeaders;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.sim.ports.SimMedium;
+import barnabas.wire.Problem;
+import barnabas.wire.ProblemKind;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -82,6 +84,7 @@ record DamagedNode(
     }
     ClientView expected = disks.view();
     ClientView view = ClientView.of(nodes);
+    assertHealthNamesLostEnds(nodes, view);
     assertThat(view.records().keySet()).isEqualTo(expected.records().keySet());
     view.records()
         .forEach(
@@ -104,18 +107,47 @@ record DamagedNode(
     }
   }
 
+  /// An incomplete last write is no problem: most power cuts leave one, which nobody has seen.
+  private void assertHealthNamesLostEnds(Nodes nodes, ClientView view) {
+    List<String> named =
+        nodes.problems(1).stream()
+            .filter(each -> each.kind() == ProblemKind.RECORDS_LOST)
+            .map(Problem::subject)
+            .toList();
+    disks
+        .view()
+        .records()
+        .forEach(
+            (name, records) -> {
+              String topic = name.substring(0, name.lastIndexOf('-'));
+              Loss loss = found(nodes, name) instanceof FoundLog log ? log.loss() : Loss.END;
+              if (loss == Loss.END
+                  && !view.records().get(name).keySet().containsAll(records.keySet())) {
+                assertThat(named).contains(topic);
+              }
+            });
+  }
+
   /// The offset from which the start has reported a partition's records as possibly lost.
   private static long lostFrom(Nodes nodes, String partition) {
-    for (FoundLog found :
-        nodes.node(1).directories().stream().flatMap(each -> each.foundLogs().stream()).toList()) {
-      String name =
-          nodes.image().topic(found.log().topicId()).name() + "-" + found.log().partition();
-      if (name.equals(partition)) {
-        return found.loss() == Loss.NONE ? Long.MAX_VALUE : found.endOffset();
-      }
+    if (found(nodes, partition) instanceof FoundLog log) {
+      return log.loss() == Loss.NONE ? Long.MAX_VALUE : log.endOffset();
     }
-    // A log whose folder is gone.
     return 0;
+  }
+
+  /// Null for a log whose folder is gone.
+  private static FoundLog found(Nodes nodes, String partition) {
+    return nodes.node(1).directories().stream()
+        .flatMap(each -> each.foundLogs().stream())
+        .filter(
+            each ->
+                partition.equals(
+                    nodes.image().topic(each.log().topicId()).name()
+                        + "-"
+                        + each.log().partition()))
+        .findFirst()
+        .orElse(null);
   }
 
   private Nodes damaged() throws IOException {

@@ -8,11 +8,8 @@ import barnabas.record.BatchBuilder;
 import barnabas.replica.Partition;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
-import barnabas.wire.ActivityScope;
 import barnabas.wire.DeleteGroupsRequest;
 import barnabas.wire.DeleteGroupsResponse;
-import barnabas.wire.DescribeActivityRequest;
-import barnabas.wire.DescribeActivityResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
@@ -224,13 +221,6 @@ abstract class HeldTopicRig {
   }
 
   List<ProblemKind> problems(int id) {
-    Caller caller = nodes.caller(id);
-    var answer =
-        caller.call(
-            DescribeActivityRequest.DEFAULT.withScope(ActivityScope.NODE.code()),
-            0,
-            DescribeActivityResponse.class);
-    caller.close();
-    return answer.problems().stream().map(Problem::of).map(Problem::kind).toList();
+    return nodes.problems(id).stream().map(Problem::kind).toList();
   }
 }

@@ -26,7 +26,11 @@ import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimObjectStore;
 import barnabas.sim.ports.SimWorld;
+import barnabas.wire.ActivityScope;
+import barnabas.wire.DescribeActivityRequest;
+import barnabas.wire.DescribeActivityResponse;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.Problem;
 import barnabas.wire.ProduceResponse;
 import barnabas.wire.Uuid;
 import barnabas.world.HeapBudget;
@@ -344,5 +348,17 @@ public final class Nodes {
   private static NodeSettings.Listener listener(String name, int id, int port) {
     return new NodeSettings.Listener(
         name, ListenerSecurity.PLAINTEXT, null, new Network.Address(host(id), port), null);
+  }
+
+  /// The problems that a node's background jobs report.
+  List<Problem> problems(int id) {
+    Caller caller = caller(id);
+    var answer =
+        caller.call(
+            DescribeActivityRequest.DEFAULT.withScope(ActivityScope.NODE.code()),
+            0,
+            DescribeActivityResponse.class);
+    caller.close();
+    return answer.problems().stream().map(Problem::of).toList();
   }
 }

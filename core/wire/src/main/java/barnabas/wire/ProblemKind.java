@@ -10,6 +10,7 @@ public enum ProblemKind {
   DISK_OFFLINE,
   DISK_FULL,
   REPLICA_UNREADABLE,
+  RECORDS_LOST,
   PARTITIONS_OFFLINE,
   UNDER_MIN_ISR,
   STANDBY_CHANGE_STUCK,
@@ -80,6 +81,7 @@ public enum ProblemKind {
   public boolean isOfTopic() {
     return switch (this) {
       case REPLICA_UNREADABLE,
+          RECORDS_LOST,
           STORE_UNREADABLE,
           REMOTE_OBJECT_DAMAGED,
           UPLOADS_DELAYED,
