@@ -145,7 +145,8 @@ public record TransactionsCommand(Terminal terminal) {
       @Option(names = "--json", description = "As a JSON list.") boolean json) {
     try (var admin = here.admin()) {
       var all = new OpenTransactions(admin);
-      List<OpenTransaction> hanging = all.hanging(all.in(chosen(all, topic, choice)));
+      List<OpenTransaction> hanging =
+          all.hanging(all.in(chosen(all, topic, choice))).transactions();
       if (hanging.isEmpty() && !json) {
         terminal.println("no transaction hangs");
         return;
@@ -239,11 +240,11 @@ public record TransactionsCommand(Terminal terminal) {
   }
 
   private static List<OpenTransaction> toAbort(OpenTransactions all, List<OpenTransaction> meant) {
-    List<OpenTransaction> hanging = all.hanging(meant);
-    if (!hanging.isEmpty()) {
-      return hanging;
+    OpenTransactions.Hanging found = all.hanging(meant);
+    if (!found.transactions().isEmpty()) {
+      return found.transactions();
     }
-    String owner = meant.isEmpty() ? null : all.owners(meant).get(meant.getFirst());
+    String owner = meant.isEmpty() ? null : found.owners().get(meant.getFirst());
     if (owner == null) {
       throw new ToolFailure(
           "no such transaction is open; './barnabas transactions find-hanging' shows the hanging ones");

@@ -114,7 +114,7 @@ public final class OpenTransactions {
   /// The transactions that no coordinator will end. The partitions are queried again after the
   /// coordinators, so that a transaction that ended in between is not reported as hanging. The
   /// result is certain only if ACLs hide nothing: see `HiddenTransactions`.
-  public List<OpenTransaction> hanging(List<OpenTransaction> candidates) {
+  public Hanging hanging(List<OpenTransaction> candidates) {
     Map<OpenTransaction, String> owners = owners(candidates);
     List<OpenTransaction> orphans =
         candidates.stream().filter(open -> !owners.containsKey(open)).toList();
@@ -122,9 +122,11 @@ public final class OpenTransactions {
       throw new ToolFailure(
           "this cluster is a standby, whose open transactions the primary ends; look for hanging ones there");
     }
-    return in(orphans.stream().map(OpenTransaction::partition).distinct().toList()).stream()
-        .filter(now -> orphans.stream().anyMatch(now::isSame))
-        .toList();
+    return new Hanging(
+        in(orphans.stream().map(OpenTransaction::partition).distinct().toList()).stream()
+            .filter(now -> orphans.stream().anyMatch(now::isSame))
+            .toList(),
+        owners);
   }
 
   private boolean isCopy() {
@@ -194,6 +196,11 @@ public final class OpenTransactions {
     }
     partitions.forEach(one -> byPartition.computeIfAbsent(one, _ -> new TreeSet<>()).add(group));
   }
+
+  /// The result of a search for hanging transactions.
+  ///
+  /// @param owners the transactional ids of the candidates that a coordinator is going to end
+  public record Hanging(List<OpenTransaction> transactions, Map<OpenTransaction, String> owners) {}
 
   /// A transaction in one partition.
   ///
