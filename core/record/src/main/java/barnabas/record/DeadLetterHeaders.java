@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The headers of a share group's dead letter. Their values are text.
 public final class DeadLetterHeaders {
-  /// The prefix of Kafka's (KIP-1191).
+  /// The prefix of Kafka's (KIP-1191). A dead-letter topic may end with this in place of having the
+  /// brokers' prefix, so that its name can begin with a team's own prefix.
+  public static final String TOPIC_SUFFIX = ".dlq";
+
   private static final String KAFKA = "__dlq.errors.";
 
   private static final String OWN = "__barnabas.dlq.";

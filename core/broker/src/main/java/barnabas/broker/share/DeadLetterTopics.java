@@ -23,13 +23,14 @@ record DeadLetterTopics(Shard shard, Configs configs, ControllerClient controlle
     ClusterImage image = shard.image();
     String prefix = configs.broker(image, "errors.deadletterqueue.topic.name.prefix");
     Topic topic = image.topic(name);
-    if (!name.startsWith(prefix)) {
+    if (!name.startsWith(prefix) && !name.endsWith(DeadLetterHeaders.TOPIC_SUFFIX)) {
       refused.accept(
           "the name "
               + name
               + " lacks the prefix "
               + prefix
-              + " (errors.deadletterqueue.topic.name.prefix)");
+              + " (errors.deadletterqueue.topic.name.prefix) or the suffix "
+              + DeadLetterHeaders.TOPIC_SUFFIX);
     } else if (topic != null && Boolean.parseBoolean(config(topic, ENABLE))) {
       found.accept(topic);
     } else if (topic != null) {
