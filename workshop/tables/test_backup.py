@@ -39,7 +39,7 @@ class Backup(unittest.TestCase):
             cluster.ask("restore saved --topics ahead --prefix old-")
             self.assertEqual(cluster.numbers("old-ahead"), list(range(5)))
 
-            cluster.ask("topics delete level ahead")
+            cluster.ask("topics delete level ahead --force")
             cluster.ask("restore saved --topics level,ahead")
             for topic in ("level", "ahead"):
                 cluster.send_numbers(topic, [10, 11])

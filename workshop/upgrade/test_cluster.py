@@ -149,7 +149,7 @@ class Upgrade(unittest.TestCase):
     def add_queue(self, name):
         self.cluster.tool(f"configs set --group queue_{name} share.isolation.level=read_committed")
         self.cluster.tool(f"queues set queue_{name} --from earliest --backoff 1s --lock 15s --attempts 10",
-                          "--dead-letters")
+                          "--dead-letter-topic", f"dlq.queue_{name}")
         self.cluster.load(f"work queue_{name}")
 
     def add_connector(self, name):

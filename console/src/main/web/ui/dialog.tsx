@@ -1,8 +1,9 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { hasStatus } from "../api/client";
 import { reloadAll } from "../api/load";
 import { setParams } from "../router";
-import { Button, IconButton } from "./controls";
+import { Button, Checkbox, IconButton } from "./controls";
 import { TextField, useAction } from "./form";
 import { focusTitle } from "./Page";
 import { Failure } from "./states";
@@ -63,13 +64,14 @@ interface FormProps {
   confirm?: string;
   disabled?: boolean;
   wide?: boolean;
-  /** Makes the change, and returns a sentence that reports it. */
-  onSubmit: (confirm: string) => Promise<string>;
+  /** Makes the change, and returns a sentence that reports it. `force` is offered once the API has asked for it. */
+  onSubmit: (confirm: string, force: boolean) => Promise<string>;
   children?: ComponentChildren;
 }
 
 export function FormDialog({ title, action, confirm, disabled, wide, onSubmit, children }: FormProps) {
   const [typed, setTyped] = useState("");
+  const [force, setForce] = useState(false);
   const open = useRef(true);
   useLayoutEffect(
     () => () => {
@@ -78,7 +80,7 @@ export function FormDialog({ title, action, confirm, disabled, wide, onSubmit, c
     [],
   );
   const submit = useAction(async () => {
-    const report = await onSubmit(typed);
+    const report = await onSubmit(typed, force);
     // Another dialog may have been opened meanwhile.
     if (open.current) closeDialog();
     reloadAll();
@@ -92,6 +94,9 @@ export function FormDialog({ title, action, confirm, disabled, wide, onSubmit, c
         <div class="dialog-body stack">
           {children}
           {destructive && <TextField label={`Type “${confirm}” to confirm`} value={typed} onChange={setTyped} />}
+          {(force || hasStatus(submit.error, 428)) && (
+            <Checkbox label="Force: do it anyway" checked={force} onChange={setForce} />
+          )}
         </div>
         <div class="dialog-foot">
           {submit.error && <Failure error={submit.error} />}

@@ -15,7 +15,7 @@ import { type Column, Table } from "../ui/Table";
 /** The topic, broker or queue whose settings are shown. */
 interface Owner {
   name: string;
-  change: (settings: Record<string, string | null>) => Promise<unknown>;
+  change: (changes: { settings: Record<string, string | null>; force: boolean }) => Promise<unknown>;
   /** Absent if only the broker knows them. */
   permissions?: TopicDetails["permissions"];
   tier?: TierActivity | null;
@@ -25,7 +25,7 @@ interface Owner {
 
 export function TopicSettings({ topic }: { topic: TopicDetails }) {
   const loaded = useApi("GET /topics/{topic}/settings", { topic: topic.name }, { refreshMs: 0 });
-  const change: Owner["change"] = (settings) => call("PATCH /topics/{topic}", { topic: topic.name, settings });
+  const change: Owner["change"] = (changes) => call("PATCH /topics/{topic}", { topic: topic.name, ...changes });
   return (
     <Settings
       loaded={loaded}
@@ -36,14 +36,14 @@ export function TopicSettings({ topic }: { topic: TopicDetails }) {
 
 export function BrokerSettings({ broker }: { broker: string }) {
   const loaded = useApi("GET /brokers/{broker}/settings", { broker }, { refreshMs: 0 });
-  const change: Owner["change"] = (settings) => call("PATCH /brokers/{broker}/settings", { broker, settings });
+  const change: Owner["change"] = (changes) => call("PATCH /brokers/{broker}/settings", { broker, ...changes });
   const permissions = useUser().clusterPermissions;
   return <Settings loaded={loaded} owner={{ name: `broker ${broker}`, change, permissions, isBroker: true }} />;
 }
 
 export function AllBrokersSettings() {
   const loaded = useApi("GET /brokers/settings", {}, { refreshMs: 0 });
-  const change: Owner["change"] = (settings) => call("PATCH /brokers/settings", { settings });
+  const change: Owner["change"] = (changes) => call("PATCH /brokers/settings", changes);
   return (
     <Settings loaded={loaded} owner={{ name: "all brokers", change, permissions: useUser().clusterPermissions }} />
   );
@@ -51,7 +51,7 @@ export function AllBrokersSettings() {
 
 export function GroupSettings({ group }: { group: string }) {
   const loaded = useApi("GET /queues/{group}/settings", { group }, { refreshMs: 0 });
-  const change: Owner["change"] = (settings) => call("PATCH /queues/{group}/settings", { group, settings });
+  const change: Owner["change"] = (changes) => call("PATCH /queues/{group}/settings", { group, ...changes });
   return <Settings loaded={loaded} owner={{ name: group, change }} />;
 }
 
@@ -175,8 +175,8 @@ function EditSetting({ owner, setting }: { owner: Owner; setting: Setting }) {
   const value = plainSetting(name, typed);
   const unit = unitOf(name);
   const choices = type === "boolean" ? ["true", "false"] : setting.choices;
-  const save = async () => {
-    await owner.change({ [name]: source === "own" ? value : null });
+  const save = async (_confirm: string, force: boolean) => {
+    await owner.change({ settings: { [name]: source === "own" ? value : null }, force });
     return `Changed ${name}.`;
   };
   const deletes = mayDelete(name.replace(/^log\./, ""), present, source === "own" ? value : (defaultValue ?? ""));

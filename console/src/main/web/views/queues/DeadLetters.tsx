@@ -50,12 +50,13 @@ export function DeadLetters({ queue }: { queue: QueueReport }) {
       </Empty>
     );
   }
-  const resend = async (confirm: string) => {
+  const resend = async (confirm: string, force: boolean) => {
     const { sent, lost, foreign, refused, refusal } = await call("POST /queues/{group}/resend", {
       group,
       filter: { text },
       ids: item ? [item] : undefined,
       confirm,
+      force,
     });
     const deleted =
       (lost > 0 ? ` ${plural(lost, "record")} had been deleted.` : "") +
@@ -101,7 +102,7 @@ export function DeadLetters({ queue }: { queue: QueueReport }) {
         >
           <p>
             This appends {item ? "the record" : text ? `all records that contain “${text}”` : "all records"} to the
-            original topic again. <b>Every group that reads the topic gets the copy.</b>
+            original topic again. That is refused if other groups read the topic.
           </p>
         </FormDialog>
       )}

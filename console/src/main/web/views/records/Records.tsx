@@ -46,6 +46,12 @@ export function Records({ topic }: { topic: TopicDetails }) {
           says what to do.
         </Notice>
       )}
+      {scan.openTransactionPartitions.length > 0 && query.order !== "LIVE" && (
+        <Notice tone="warning">
+          This list and its exports end before an <a href="#/transactions">open transaction</a> in these partitions:{" "}
+          {scan.openTransactionPartitions.join(", ")}.
+        </Notice>
+      )}
       {(!scan.error || scan.records.length > 0) && (
         <Card>
           <Progress scan={scan} query={query} stop={stop} more={more} />

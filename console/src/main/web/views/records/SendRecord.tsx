@@ -58,14 +58,15 @@ function Form({ topic, original, subjects }: { topic: TopicDetails; original?: T
     // An empty field means no key, unless the original has an empty key.
     return key.text === "" && original?.key?.text !== "" ? null : dataOf(key, original?.key);
   };
-  const send = async () => {
+  const send = async (_confirm: string, force: boolean) => {
     const record = {
       partition: numberOrUndefined(partition) ?? defaultPartition,
       key: keyData(),
       value: dataOf(value, original?.value),
       headers: headers.filter((header) => header.name || header.value?.text),
     };
-    const [receipt] = (await call("POST /topics/{topic}/records", { topic: topic.name, records: [record] })).records;
+    const sent = await call("POST /topics/{topic}/records", { topic: topic.name, records: [record], force });
+    const [receipt] = sent.records;
 
     return `Sent to partition ${receipt?.partition} at offset ${count(receipt?.offset ?? 0)}.`;
   };

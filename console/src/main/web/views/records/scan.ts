@@ -31,6 +31,7 @@ export interface Scan {
   scannedBytes: number;
   remainingOffsets: number;
   offlinePartitions: number[];
+  openTransactionPartitions: number[];
   /** Whether a live scan has jumped ahead, because records arrive faster than they can be shown. */
   skipped?: boolean;
   error?: Error;
@@ -43,6 +44,7 @@ const START: Scan = {
   scannedBytes: 0,
   remainingOffsets: 0,
   offlinePartitions: [],
+  openTransactionPartitions: [],
 };
 
 export const isSearch = (query: RecordQuery) => Boolean(query.text || query.field || query.where || query.key);

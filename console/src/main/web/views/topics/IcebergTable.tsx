@@ -177,8 +177,8 @@ function CancelRewrite({ topic, table }: { topic: string; table: TableRow }) {
 }
 
 function StopTable({ topic }: { topic: string }) {
-  const stop = async () => {
-    await call("PATCH /topics/{topic}", { topic, settings: { "iceberg.enable": null } });
+  const stop = async (_confirm: string, force: boolean) => {
+    await call("PATCH /topics/{topic}", { topic, settings: { "iceberg.enable": null }, force });
     return `${topic} is no longer written to its table.`;
   };
   return (

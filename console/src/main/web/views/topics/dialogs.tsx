@@ -135,8 +135,8 @@ export function TrimTopic({ topic }: { topic: string }) {
     { topic, to: "EARLIEST", ...target },
     { enabled: Boolean(target), refreshMs: 0 },
   );
-  const trim = async (confirm: string) => {
-    const shown = { previewed: preview.data?.moves ?? [], confirm };
+  const trim = async (confirm: string, force: boolean) => {
+    const shown = { previewed: preview.data?.moves ?? [], confirm, force };
     const { moves } = await call("POST /topics/{topic}/trim", { topic, to: "EARLIEST", ...target, ...shown });
     return `Trimmed ${plural(sum(moves, deleted), "offset")} of ${topic}.`;
   };
@@ -165,8 +165,8 @@ export function TrimTopic({ topic }: { topic: string }) {
 
 export function DeleteTopic({ topic }: { topic: TopicDetails }) {
   const groups = new Set(topic.activity.lags.map((lag) => lag.group));
-  const remove = async (confirm: string) => {
-    await call("DELETE /topics/{topic}", { topic: topic.name, confirm });
+  const remove = async (confirm: string, force: boolean) => {
+    await call("DELETE /topics/{topic}", { topic: topic.name, confirm, force });
     navigate("#/topics");
     return `Deleted ${topic.name}.`;
   };

@@ -60,6 +60,44 @@ class AdministrationTest {
   }
 
   @Test
+  void aRequestThatWouldLoseRecordsNeedsForce() {
+    api.send("POST topics", "{'name':'needed','partitions':1,'settings':{'retention.holds':'g'}}")
+        .done();
+    String old =
+        "{'records':[{'timestampMs':%d}]".formatted(System.currentTimeMillis() - 700_000_000);
+    String release = "{'settings':{'retention.holds':null}";
+
+    assertThat(api.send("POST topics/needed/records", old + "}").refused(428)).contains("at once");
+    api.send("POST topics/needed/records", old + ",'force':true}").done();
+    assertThat(api.send("PATCH topics/needed", release + "}").refused(428)).contains("1 record");
+    api.send("POST topics/needed/trim", "{'to':'latest','confirm':'needed'}").refused(428);
+    assertThat(api.send("DELETE topics/needed?confirm=needed", "").refused(428))
+        .contains("the hold g");
+    api.send("PATCH topics/needed", release + ",'force':true}").done();
+    api.send("DELETE topics/needed?confirm=needed&force=true", "").done();
+  }
+
+  @Test
+  void aTombstoneGoesToThePartitionsThatHaveItsKey() {
+    api.send(
+            "POST topics",
+            "{'name':'keyed','partitions':3,'settings':{'cleanup.policy':'compact'}}")
+        .done();
+    String key = "'key':{'encoding':'TEXT','text':'k'}";
+    for (int partition : List.of(0, 1)) {
+      String record =
+          "{'partition':%d,%s,'value':{'encoding':'TEXT','text':'v'}}".formatted(partition, key);
+      api.send("POST topics/keyed/records", "{'records':[" + record + "]}").done();
+    }
+
+    api.send("POST topics/keyed/records", "{'records':[{" + key + "}]}").done();
+
+    assertThat(api.get("topics/keyed").findValuesAsText("endOffset"))
+        .containsExactly("2", "2", "0");
+    api.send("DELETE topics/keyed?confirm=keyed", "").done();
+  }
+
+  @Test
   void topicIsChangedAndNeedsItsNameToBeTrimmedOrDeleted() {
     api.send("POST topics", "{'name':'t','partitions':1,'settings':{'retention.ms':'1000000'}}")
         .done();

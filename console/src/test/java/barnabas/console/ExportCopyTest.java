@@ -39,7 +39,7 @@ class ExportCopyTest {
         Files.writeString(
             folder.resolve("m.proto"), "syntax = \"proto3\"; message M { int32 n = 1; }");
     run(0, "{\"n\":1}\n{\"n\":2}", "produce typed --value-schema " + schema);
-    run(0, RECORDS, "produce original --json");
+    run(0, RECORDS, "produce original --json --as-record");
   }
 
   @ParameterizedTest

@@ -115,7 +115,8 @@ class RecordsTest {
             .toArray(String[]::new));
 
     List<String> found =
-        api.get("topics/clocks/records?time=600&limit=1000").findValuesAsText("offset");
+        api.get("topics/clocks/records?time=1970-01-01T00:00:00.600Z&limit=1000")
+            .findValuesAsText("offset");
 
     assertThat(found).hasSize(600).startsWith("600").doesNotContain("3");
   }
@@ -363,7 +364,9 @@ class RecordsTest {
 
   private static void create(String topic, String... records) {
     api.send("POST topics", "{'name':'" + topic + "','partitions':1}").done();
-    api.send("POST topics/" + topic + "/records", "{'records':[" + String.join(",", records) + "]}")
+    api.send(
+            "POST topics/" + topic + "/records",
+            "{'force':true,'records':[" + String.join(",", records) + "]}")
         .done();
   }
 

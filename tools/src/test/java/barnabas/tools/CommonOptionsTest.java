@@ -74,7 +74,7 @@ class CommonOptionsTest {
             "schemas mode --set READONLY",
             "cluster elect",
             "cluster upgrade group.version 0 --downgrade",
-            "backup ~/absent")) {
+            "backup ~/absent --unencrypted")) {
       assertThat(run(line + " --dry-run").done())
           .as(line)
           .anyMatch(said -> said.contains("dry run") || said.contains("nothing was changed"));
@@ -125,7 +125,7 @@ class CommonOptionsTest {
     assertThat(run("queues set r --attempts 20 --dead-letters").refused())
         .contains("group.share.max.delivery.count.limit");
 
-    assertThat(run("topics list").out()).doesNotContain("dlq.r");
+    assertThat(run("topics list").out()).doesNotContain("r.dlq");
     assertThat(run("queues list").out()).containsPattern("q +no workers");
   }
 
@@ -133,14 +133,14 @@ class CommonOptionsTest {
   void aRestoreNamesTheBackupThatHasADeletedTopic() {
     run("topics create gone").done();
     String id =
-        JsonValue.of(run("backup ~/backups --json").out())
+        JsonValue.of(run("backup ~/backups --unencrypted --json").out())
             .at("results")
             .elements()
             .getFirst()
             .at("id")
             .text();
     run("topics remove gone").done();
-    run("backup ~/backups").done();
+    run("backup ~/backups --unencrypted").done();
 
     assertThat(run("restore ~/backups --topics gone").refused()).endsWith("--backup " + id);
   }

@@ -224,7 +224,7 @@ class SurfaceTest {
       broker.input("1\n2\n", "produce", "t", "-k", "k", "--value-schema", first.toString()).done();
       broker.run("queues set q --backoff 1h --dead-letters --from earliest".split(" ")).done();
       broker.run("consume t --queue q -n 1 --reject".split(" ")).done();
-      broker.run("consume dlq.q --follow -n 1".split(" ")).done();
+      broker.run("consume q.dlq --follow -n 1".split(" ")).done();
       broker.run("backup", backups).done();
       for (String command :
           List.of(

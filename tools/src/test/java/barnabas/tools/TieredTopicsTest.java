@@ -125,7 +125,7 @@ class TieredTopicsTest {
     String off = "topics alter ended --config remote.storage.enable=false";
 
     assertThat(run(source, off).refused()).contains("deletes the topic's remote records");
-    assertThat(run(source, off + " --config remote.log.delete.on.disable=true").err())
+    assertThat(run(source, off + " --config remote.log.delete.on.disable=true --force").err())
         .contains("up to 50 records that no broker has");
   }
 

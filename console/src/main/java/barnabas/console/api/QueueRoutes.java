@@ -42,7 +42,9 @@ record QueueRoutes(SchemaAccess registry, HeapBudget heap, RecordMemory memory) 
 
   /// @param ids of single letters; absent for all that match
   /// @param confirm the group's id
-  record Resend(LetterQuery filter, @Nullable List<String> ids, String confirm) {}
+  /// @param force whether to send although other groups read the topic, and get the records too
+  record Resend(
+      LetterQuery filter, @Nullable List<String> ids, String confirm, @Nullable Boolean force) {}
 
   void addTo(Routes routes) {
     // A request holds a batch, a letter and the ids of all letters that were sent again.
@@ -106,9 +108,12 @@ record QueueRoutes(SchemaAccess registry, HeapBudget heap, RecordMemory memory) 
     if (resend.ids != null && resend.ids.isEmpty()) {
       throw ApiError.invalid("Give at least one id, or leave out 'ids' for all letters.");
     }
-    return deadLetters(call, group)
-        .resend(
-            resend.filter.filter(resend.ids == null ? Set.of() : Set.copyOf(resend.ids)),
-            records -> call.user().send(records).stream().map(RecordSender.Sent::failure).toList());
+    DeadLetters letters = deadLetters(call, group);
+    DeadLetterFilter filter =
+        resend.filter.filter(resend.ids == null ? Set.of() : Set.copyOf(resend.ids));
+    ApiError.requireForce(resend.force, () -> letters.otherReaders(filter));
+    return letters.resend(
+        filter,
+        records -> call.user().send(records).stream().map(RecordSender.Sent::failure).toList());
   }
 }

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.connection.RecordSender;
+import barnabas.admin.records.KeyLocations;
+import barnabas.admin.records.Retention;
 import barnabas.client.ProducerRecord;
 import barnabas.console.http.Call;
 import barnabas.console.http.Route.Download;
@@ -24,18 +26,28 @@ import barnabas.record.BatchBuilder;
 import barnabas.record.Header;
 import barnabas.schemas.format.WireFormat;
 import barnabas.schemas.rest.SchemaAccess;
+import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The routes that read and write records.
 record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
 
   private static final int SENT_MAX = 10_000;
+  private static final long LOOKUP_NANOS_MAX = 10_000_000_000L;
 
-  record NewRecords(List<NewRecord> records) {}
+  /// @param force whether to send records that are older than the topic's retention
+  record NewRecords(List<NewRecord> records, @Nullable Boolean force) {}
 
-  /// @param partition by the key's hash unless given
+  /// @param partition unless given, that of the key's hash or, in a compacted topic, each one that
+  ///   has the key
   /// @param timestampMs now unless given
   /// @param value null for a tombstone
   record NewRecord(
@@ -136,10 +148,17 @@ record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
         throw ApiError.invalid("'timestampMs' must not be negative.");
       }
     }
+    if (!Boolean.TRUE.equals(given.force)) {
+      requireRetained(call, given);
+    }
     // A request that waits for memory must hold none, so a large one begins again.
     List<ProducerRecord> records = encode(call, given, RecordMemory.SMALL_BYTES);
     if (records != null) {
-      return produce(call, records);
+      KeyLocations keys;
+      try (var _ = memory.turn()) {
+        keys = locate(call, records);
+      }
+      return produce(call, records, keys);
     }
     try (var _ = memory.turn()) {
       // With the producer's copies. A quarter of the memory stays for pages.
@@ -151,12 +170,58 @@ record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
             "The encoded records have more than %d bytes. Send fewer at a time."
                 .formatted(memory.sentBytesMax()));
       }
-      return produce(call, records);
+      return produce(call, records, locate(call, records));
     }
   }
 
-  private static Receipts produce(Call call, List<ProducerRecord> records) {
-    List<RecordSender.Sent> sent = call.user().send(records);
+  private static void requireRetained(Call call, NewRecords given) {
+    OptionalLong oldestMs =
+        given.records.stream()
+            .map(NewRecord::timestampMs)
+            .filter(Objects::nonNull)
+            .mapToLong(Long::longValue)
+            .min();
+    if (oldestMs.isPresent()
+        && Retention.forProducer(call.admin(), call.path("topic"))
+            .expiresOnArrival(oldestMs.getAsLong(), System.currentTimeMillis())) {
+      throw ApiError.needsForce(
+          List.of(
+              "retention would delete the record of %s at once"
+                  .formatted(Instant.ofEpochMilli(oldestMs.getAsLong()))));
+    }
+  }
+
+  private static KeyLocations locate(Call call, List<ProducerRecord> records) {
+    Set<ByteBuffer> keys =
+        records.stream()
+            .filter(KeyLocations::isPlacedByKey)
+            .map(ProducerRecord::key)
+            .collect(Collectors.toSet());
+    long endNanos = System.nanoTime() + LOOKUP_NANOS_MAX;
+    return keys.isEmpty()
+        ? KeyLocations.NONE
+        : KeyLocations.find(
+            call.admin(),
+            call.path("topic"),
+            keys::contains,
+            () -> System.nanoTime() - endNanos < 0,
+            "choose a partition");
+  }
+
+  /// The receipt of a record that goes to several partitions is a failure if any copy has failed.
+  private static Receipts produce(Call call, List<ProducerRecord> records, KeyLocations keys) {
+    List<List<ProducerRecord>> copies = records.stream().map(keys::place).toList();
+    Iterator<RecordSender.Sent> outcomes =
+        call.user().send(copies.stream().flatMap(List::stream).toList()).iterator();
+    List<RecordSender.Sent> sent = new ArrayList<>();
+    for (List<ProducerRecord> ofRecord : copies) {
+      RecordSender.Sent outcome = outcomes.next();
+      for (int i = 1; i < ofRecord.size(); i++) {
+        RecordSender.Sent next = outcomes.next();
+        outcome = next.failure() == null ? outcome : next;
+      }
+      sent.add(outcome);
+    }
     if (sent.stream().allMatch(each -> each.failure() != null)) {
       throw requireNonNull(sent.getFirst().failure());
     }

@@ -3,8 +3,10 @@ package barnabas.console.api;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.connection.Configs;
+import barnabas.admin.deletion.ConfigChange;
 import barnabas.admin.queues.QueueSettings;
 import barnabas.client.ConfigAdmin;
+import barnabas.client.QueueSetup;
 import barnabas.console.http.Call;
 import barnabas.console.http.Routes;
 import barnabas.console.user.ApiError;
@@ -43,7 +45,8 @@ final class SettingRoutes {
       boolean editable) {}
 
   /// @param settings null restores a default
-  record SettingChanges(Map<String, @Nullable String> settings) {}
+  /// @param force whether the settings may delete existing records
+  record SettingChanges(Map<String, @Nullable String> settings, @Nullable Boolean force) {}
 
   private SettingRoutes() {}
 
@@ -92,7 +95,7 @@ final class SettingRoutes {
         "PATCH queues/{group}/settings",
         "Changes a share group's settings.",
         SettingChanges.class,
-        (call, changes) -> alter(call, group(call), changes));
+        SettingRoutes::alterQueue);
   }
 
   private static ConfigAdmin.Resource group(Call call) {
@@ -109,7 +112,26 @@ final class SettingRoutes {
   }
 
   private static void alter(Call call, ConfigAdmin.Resource resource, SettingChanges changes) {
-    call.admin().alterConfigs(resource, new TreeMap<String, @Nullable String>(changes.settings));
+    alter(call, resource, changes.settings, changes.force);
+  }
+
+  static void alter(
+      Call call,
+      ConfigAdmin.Resource resource,
+      Map<String, @Nullable String> settings,
+      @Nullable Boolean force) {
+    var changes = new TreeMap<String, @Nullable String>(settings);
+    ApiError.requireForce(force, new ConfigChange(call.admin(), resource, changes)::losses);
+    call.admin().alterConfigs(resource, changes);
+  }
+
+  /// The first settings create a queue, which then gets the defaults of a new one.
+  private static void alterQueue(Call call, SettingChanges changes) {
+    alter(call, group(call), changes);
+    if (changes.settings.keySet().stream().anyMatch(QueueSettings::isKey)) {
+      call.admin()
+          .<Boolean>change((one, reply) -> new QueueSetup(one).prepare(call.path("group"), reply));
+    }
   }
 
   private static List<Setting> list(

@@ -3,6 +3,7 @@ package barnabas.console.api;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.deletion.TopicReaders;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.offsets.OffsetPlan;
 import barnabas.admin.offsets.OffsetPlan.OffsetMove;
@@ -12,7 +13,6 @@ import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.console.api.OffsetChange.OffsetPreview;
 import barnabas.console.http.Call;
-import barnabas.console.http.Route.Confirmation;
 import barnabas.console.http.Routes;
 import barnabas.console.user.ApiError;
 import barnabas.metadata.acl.Operation;
@@ -24,7 +24,6 @@ import barnabas.wire.CreatePartitionsResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The routes for topics.
@@ -68,17 +67,26 @@ final class TopicRoutes {
 
   /// @param partitions the new total
   /// @param settings null restores a default
+  /// @param force whether the settings may delete existing records
   record TopicChange(
-      @Nullable Integer partitions, @Nullable Map<String, @Nullable String> settings) {}
+      @Nullable Integer partitions,
+      @Nullable Map<String, @Nullable String> settings,
+      @Nullable Boolean force) {}
+
+  /// @param confirm the topic's name
+  /// @param force whether to delete a topic that a service, a hold or a queue needs
+  record TopicDeletion(@Nullable String confirm, @Nullable Boolean force) {}
 
   /// @param previewed the moves of a preview; records beyond these are kept
   /// @param confirm the topic's name; without it, nothing is deleted
+  /// @param force whether to delete records that a service, a hold or a queue needs
   record Trim(
       @Nullable List<Integer> partitions,
       OffsetChange.Target to,
       @Nullable String value,
       @Nullable List<OffsetMove> previewed,
-      @Nullable String confirm) {}
+      @Nullable String confirm,
+      @Nullable Boolean force) {}
 
   private TopicRoutes() {}
 
@@ -99,7 +107,7 @@ final class TopicRoutes {
     routes.changes(
         "DELETE topics/{topic}",
         "Deletes a topic with its records.",
-        Confirmation.class,
+        TopicDeletion.class,
         TopicRoutes::delete);
     routes.changes(
         "POST topics/{topic}/trim",
@@ -177,8 +185,7 @@ final class TopicRoutes {
   private static void change(Call call, TopicChange change) {
     String name = call.path("topic");
     if (change.settings != null && !change.settings.isEmpty()) {
-      var settings = new TreeMap<String, @Nullable String>(change.settings);
-      call.admin().alterConfigs(ConfigAdmin.Resource.topic(name), settings);
+      SettingRoutes.alter(call, ConfigAdmin.Resource.topic(name), change.settings, change.force);
     }
     if (change.partitions instanceof Integer count) {
       call.admin()
@@ -187,8 +194,10 @@ final class TopicRoutes {
     }
   }
 
-  private static void delete(Call call, Confirmation confirmation) {
-    String name = call.confirmed("topic", confirmation.confirm());
+  private static void delete(Call call, TopicDeletion deletion) {
+    String name = call.confirmed("topic", deletion.confirm);
+    call.user().require(Operation.DELETE, Resource.topic(name));
+    ApiError.requireForce(deletion.force, () -> readers(call).againstDeletion());
     call.admin().deleteTopic(name);
   }
 
@@ -200,9 +209,15 @@ final class TopicRoutes {
     }
     if (trim.confirm != null) {
       call.confirmed("topic", trim.confirm);
+      OffsetPlan confirmed = plan;
+      ApiError.requireForce(trim.force, () -> readers(call).againstTrim(confirmed));
       plan.deleteRecords(call.admin());
     }
     return new OffsetPreview(plan.moves());
+  }
+
+  private static TopicReaders readers(Call call) {
+    return new TopicReaders(call.admin(), call.user().topic(call.path("topic")));
   }
 
   private static int positiveOrDefault(String field, @Nullable Integer count) {

@@ -70,7 +70,7 @@ final class SampleShop {
               admin.createTopic("orders", 6, withTable),
               admin.createTopic("payments", 3, hour),
               admin.createTopic(
-                  "dlq.shipping",
+                  "shipping.dlq",
                   1,
                   Map.of("retention.ms", "3600000", "errors.deadletterqueue.group.enable", "true")),
               admin.createTopic("page-views", 6, hour),
@@ -84,7 +84,7 @@ final class SampleShop {
                   "share.auto.offset.reset",
                   "earliest",
                   "errors.deadletterqueue.topic.name",
-                  "dlq.shipping",
+                  "shipping.dlq",
                   "errors.deadletterqueue.copy.record.enable",
                   "true"))
           .join();

@@ -65,8 +65,7 @@ public final class Call {
 
   /// Parses a time to search for. One without a zone is in that of the header `Time-Zone`, or UTC.
   public long timeMs(String field, String text) {
-    // ListOffsets gives negative times a meaning.
-    return Math.max(0, Times.milliseconds(field + ": ", text, System.currentTimeMillis(), zone()));
+    return Times.toSearchFor(field + ": ", text, System.currentTimeMillis(), zone());
   }
 
   /// That of the header `Time-Zone`, or UTC.

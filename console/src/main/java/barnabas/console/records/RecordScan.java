@@ -60,13 +60,15 @@ public final class RecordScan {
   /// @param cursor for the next page. Going forward, it also gives records that are written later
   /// @param remainingOffsets 0 if the scan has reached the end
   /// @param offlinePartitions those that were left out
+  /// @param openTransactionPartitions those that end early, before an open transaction
   public record RecordPage(
       List<TopicRecord> records,
       String cursor,
       long scannedOffsets,
       long scannedBytes,
       long remainingOffsets,
-      List<Integer> offlinePartitions) {}
+      List<Integer> offlinePartitions,
+      List<Integer> openTransactionPartitions) {}
 
   /// A [RecordPage] with records in any form.
   record Page<T>(
@@ -123,14 +125,24 @@ public final class RecordScan {
       throw ApiError.invalid("'limit' must be from 1 to " + LIMIT_MAX + ".");
     }
     boolean full = Boolean.TRUE.equals(query.full());
-    Page<TopicRecord> page = page(query.cursor(), limit, full, ends(), shown(full));
+    // Asked first, so that a record that is written meanwhile does not count as held back.
+    Map<TopicPartition, Long> highWatermarks =
+        readsCommitted() ? Lookups.offsets(user.admin(), topic, Admin.LATEST) : Map.of();
+    SortedMap<TopicPartition, Long> ends = ends();
+    List<Integer> open =
+        ends.entrySet().stream()
+            .filter(end -> end.getValue() < highWatermarks.getOrDefault(end.getKey(), 0L))
+            .map(end -> end.getKey().partition())
+            .toList();
+    Page<TopicRecord> page = page(query.cursor(), limit, full, ends, shown(full));
     return new RecordPage(
         page.records,
         page.cursor,
         page.scannedOffsets,
         page.scannedBytes,
         page.remainingOffsets,
-        offline);
+        offline,
+        open);
   }
 
   static Form<TopicRecord> shown(boolean full) {
@@ -150,19 +162,9 @@ public final class RecordScan {
 
   /// The partitions' current end offsets.
   SortedMap<TopicPartition, Long> ends() {
-    Map<TopicPartition, Long> latest = new TreeMap<>();
-    topic
-        .partitions()
-        .forEach(each -> latest.put(new TopicPartition(topic.name(), each.index()), Admin.LATEST));
-    return user.admin()
-        .ask(
-            (one, reply) -> {
-              if (readsCommitted()) {
-                one.listStableOffsets(latest, reply);
-              } else {
-                one.listOffsets(latest, reply);
-              }
-            });
+    return readsCommitted()
+        ? Lookups.stableOffsets(user.admin(), topic)
+        : Lookups.offsets(user.admin(), topic, Admin.LATEST);
   }
 
   /// Repeats a page whose records retention has deleted while it was read. A page with a large

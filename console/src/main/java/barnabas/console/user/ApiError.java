@@ -4,6 +4,9 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.http.HttpError;
 import barnabas.process.text.LauncherName;
 import barnabas.wire.ErrorCode;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The console's usual errors.
 public final class ApiError extends HttpError {
@@ -23,6 +26,19 @@ public final class ApiError extends HttpError {
 
   public static ApiError missing(String message) {
     return new ApiError(404, message);
+  }
+
+  /// Refuses a request that would lose or repeat records, unless it has `force`.
+  public static ApiError needsForce(List<String> reasons) {
+    return new ApiError(428, "Refused without 'force': " + String.join("; ", reasons) + ".");
+  }
+
+  /// @param reasons against a request; they are not looked up if it has `force`
+  public static void requireForce(@Nullable Boolean force, Supplier<List<String>> reasons) {
+    List<String> found = Boolean.TRUE.equals(force) ? List.of() : reasons.get();
+    if (!found.isEmpty()) {
+      throw needsForce(found);
+    }
   }
 
   public static ApiError unavailable(String message) {

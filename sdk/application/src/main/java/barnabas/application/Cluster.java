@@ -60,7 +60,8 @@ public final class Cluster implements AutoCloseable {
         settings(settings, ProducerSettings::of, ProducerSettings::unknownKeys));
   }
 
-  /// Creates a consumer.
+  /// Creates a consumer. Unlike Kafka's, by default it reads only committed records, and a group
+  /// without offsets begins at the earliest record.
   ///
   /// @param settings such as `group.id`, `auto.offset.reset` or `max.poll.records`
   /// @throws IllegalArgumentException naming the invalid setting and the problem
@@ -73,6 +74,10 @@ public final class Cluster implements AutoCloseable {
   public Consumer consumer(Map<String, String> settings, MemoryLimit limit) {
     Map<String, String> own = new TreeMap<>(settings);
     PollSettings polls = PollSettings.taken(own);
+    own.putIfAbsent("isolation.level", common.getOrDefault("isolation.level", "read_committed"));
+    if (withCommon(own).containsKey("group.id")) {
+      own.putIfAbsent("auto.offset.reset", common.getOrDefault("auto.offset.reset", "earliest"));
+    }
     ConsumerSettings parsed = settings(own, ConsumerSettings::of, ConsumerSettings::unknownKeys);
     return new Consumer(thread, connector(own), parsed, polls, limit);
   }

@@ -2,12 +2,15 @@ package barnabas.application;
 
 import barnabas.client.AcquiredRecord;
 import barnabas.client.Connector;
+import barnabas.client.QueueSetup;
 import barnabas.client.Reply;
 import barnabas.client.ShareConsumer;
 import barnabas.client.ShareConsumerSettings;
+import barnabas.wire.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// A worker of a queue: a member of a share group, which gets records one by one instead of whole
 /// partitions. Thread-safe, but only one poll may run at a time.
@@ -16,15 +19,33 @@ import java.util.concurrent.CompletableFuture;
 /// lock's duration, the retries and the dead letters are configs of the group. Its time runs from
 /// the fetch, and at least half is left when a poll returns the task. So `max.poll.records` must be
 /// small for slow tasks.
+///
+/// The first worker of a new queue sets the configs that the queue lacks: it begins at the earliest
+/// record, reads committed records, and has dead letters.
 public final class QueueConsumer implements AutoCloseable {
   private final ClientThread thread;
   private final ShareConsumer machine;
+  private final barnabas.client.Admin admin;
+  private final String group;
+
+  // Owned by the thread.
+  private List<String> topics = List.of();
+  private boolean isSettingUp;
+
+  /// Whether the queue has its configs, or this worker is closed.
+  private boolean isSetUp;
+
+  /// The poll that waits for the queue's setup.
+  private @Nullable CompletableFuture<Boolean> waiting;
 
   QueueConsumer(ClientThread thread, Connector connector, ShareConsumerSettings settings) {
     this.thread = thread;
     this.machine =
         thread.make(
             () -> new ShareConsumer(thread.loop(), connector, thread.randomness(), settings));
+    this.admin =
+        thread.make(() -> new barnabas.client.Admin(thread.loop(), connector, settings.client()));
+    this.group = settings.groupId();
   }
 
   /// Joins the group for these topics, or changes them.
@@ -35,7 +56,17 @@ public final class QueueConsumer implements AutoCloseable {
     if (names.isEmpty()) {
       throw new IllegalArgumentException("give at least one topic");
     }
-    thread.loop().post(() -> machine.subscribe(names));
+    thread
+        .loop()
+        .post(
+            () -> {
+              this.topics = names;
+              if (isSetUp) {
+                machine.subscribe(names);
+              } else {
+                setUp();
+              }
+            });
   }
 
   /// Returns up to `max.poll.records` tasks, waiting for the first one.
@@ -50,14 +81,11 @@ public final class QueueConsumer implements AutoCloseable {
   public CompletableFuture<List<Task>> pollLater(Duration timeout) {
     return thread.ask(
         promise -> {
-          Reply<List<Task>> reply = Admin.reply(promise);
-          machine.poll(
-              timeout.toMillis(),
-              Integer.MAX_VALUE,
-              reply.after(
-                  records ->
-                      reply.answered(
-                          records.stream().map(record -> new Task(this, record)).toList())));
+          if (isSetUp || topics.isEmpty()) {
+            poll(timeout.toMillis(), promise);
+          } else {
+            pollAfterSetup(timeout.toMillis(), promise);
+          }
         });
   }
 
@@ -65,11 +93,86 @@ public final class QueueConsumer implements AutoCloseable {
   @Override
   public void close() {
     ClientThread.waitFor(
-        thread.<Boolean>ask(promise -> machine.close(() -> promise.complete(true))));
+        thread.<Boolean>ask(
+            promise -> {
+              endSetup(false);
+              machine.close(() -> promise.complete(true));
+            }));
   }
 
   CompletableFuture<Boolean> acknowledge(
       AcquiredRecord record, AcquiredRecord.AcknowledgeType verdict) {
     return thread.ask(promise -> machine.acknowledge(record, verdict, Admin.reply(promise)));
+  }
+
+  private void poll(long timeoutMs, CompletableFuture<List<Task>> promise) {
+    Reply<List<Task>> reply = Admin.reply(promise);
+    machine.poll(
+        timeoutMs,
+        Integer.MAX_VALUE,
+        reply.after(
+            records ->
+                reply.answered(records.stream().map(record -> new Task(this, record)).toList())));
+  }
+
+  private void pollAfterSetup(long timeoutMs, CompletableFuture<List<Task>> promise) {
+    if (waiting != null && !waiting.isDone()) {
+      Admin.reply(promise).failed(ErrorCode.INVALID_REQUEST, "another poll is waiting");
+      return;
+    }
+    var setup = new CompletableFuture<Boolean>();
+    waiting = setup;
+    long beganNanos = thread.loop().nanos();
+    var timer = thread.loop().after(Math.max(0, timeoutMs), () -> setup.complete(false));
+    var _ =
+        setup.whenComplete(
+            (mayPoll, refusal) -> {
+              timer.cancel();
+              if (refusal != null) {
+                promise.completeExceptionally(refusal);
+              } else if (mayPoll) {
+                poll(timeoutMs - (thread.loop().nanos() - beganNanos) / 1_000_000, promise);
+              } else {
+                promise.complete(List.of());
+              }
+            });
+    setUp();
+  }
+
+  /// Joins the group only once the queue has its configs. After a failure, the next poll tries
+  /// again.
+  private void setUp() {
+    if (isSettingUp) {
+      return;
+    }
+    isSettingUp = true;
+    new QueueSetup(admin)
+        .prepare(
+            group,
+            Reply.of(
+                _ -> {
+                  if (!isSetUp) {
+                    machine.subscribe(topics);
+                    endSetup(true);
+                  }
+                },
+                (code, message) -> {
+                  isSettingUp = false;
+                  if (waiting != null && code.retriable()) {
+                    waiting.complete(false);
+                  } else if (waiting != null) {
+                    Admin.reply(waiting).failed(code, message);
+                  }
+                }));
+  }
+
+  private void endSetup(boolean mayPoll) {
+    if (!isSetUp) {
+      isSetUp = true;
+      if (waiting != null) {
+        waiting.complete(mayPoll);
+      }
+      thread.loop().post(admin::close);
+    }
   }
 }

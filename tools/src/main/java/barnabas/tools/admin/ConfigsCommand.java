@@ -2,6 +2,7 @@ package barnabas.tools.admin;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Configs;
+import barnabas.admin.deletion.ConfigChange;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.metadata.config.ConfigCatalogue;
@@ -9,6 +10,7 @@ import barnabas.metadata.config.ConfigKey;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.ForceOption;
 import barnabas.tools.connection.Units;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
@@ -130,12 +132,11 @@ public record ConfigsCommand(Terminal terminal) {
       })
   void set(
       @Mixin ChangeOptions here,
+      @Mixin ForceOption force,
       @ArgGroup(exclusive = true, multiplicity = "1") ResourceChoice whose,
       @Parameters(paramLabel = "KEY=VALUE", arity = "1..*", description = "The values to set.")
           Map<String, String> values) {
-    try (var admin = here.admin()) {
-      alter(terminal, admin, whose.resource(), changes(values, null));
-    }
+    change(here, force, whose.resource(), changes(values, null));
   }
 
   @Command(
@@ -146,11 +147,21 @@ public record ConfigsCommand(Terminal terminal) {
       })
   void delete(
       @Mixin ChangeOptions here,
+      @Mixin ForceOption force,
       @ArgGroup(exclusive = true, multiplicity = "1") ResourceChoice whose,
       @Parameters(paramLabel = "KEY", arity = "1..*", description = "The keys to reset.")
           List<String> keys) {
+    change(here, force, whose.resource(), changes(null, keys));
+  }
+
+  private void change(
+      ChangeOptions here,
+      ForceOption force,
+      ConfigAdmin.Resource resource,
+      SortedMap<String, @Nullable String> changes) {
     try (var admin = here.admin()) {
-      alter(terminal, admin, whose.resource(), changes(null, keys));
+      force.check(terminal, here.dryRun, new ConfigChange(admin, resource, changes)::losses);
+      alter(terminal, admin, resource, changes);
     }
   }
 

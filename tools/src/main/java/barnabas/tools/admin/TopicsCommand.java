@@ -3,6 +3,8 @@ package barnabas.tools.admin;
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.connection.MissingTopics;
+import barnabas.admin.deletion.ConfigChange;
+import barnabas.admin.deletion.TopicReaders;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
@@ -14,12 +16,14 @@ import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.ForceOption;
 import barnabas.tools.connection.Units;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.wire.CreatePartitionsResponse;
 import barnabas.wire.CreateTopicsResponse;
+import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -208,6 +212,7 @@ public record TopicsCommand(Terminal terminal) {
       })
   void alter(
       @Mixin ChangeOptions here,
+      @Mixin ForceOption force,
       @Parameters(paramLabel = "TOPIC") String topic,
       @Option(
               names = "--partitions",
@@ -232,6 +237,8 @@ public record TopicsCommand(Terminal terminal) {
       atLeast("--partitions", partitions, 1);
     }
     try (var admin = here.admin()) {
+      var resource = ConfigAdmin.Resource.topic(topic);
+      force.check(terminal, here.dryRun, new ConfigChange(admin, resource, changes)::losses);
       if (partitions != null) {
         admin.<CreatePartitionsResponse.CreatePartitionsTopicResult>changeOrValidate(
             (one, reply) -> one.createPartitions(topic, partitions, reply));
@@ -241,7 +248,7 @@ public record TopicsCommand(Terminal terminal) {
         warnOfNewPartitions(admin, topic);
       }
       if (!changes.isEmpty()) {
-        ConfigsCommand.alter(terminal, admin, ConfigAdmin.Resource.topic(topic), changes);
+        ConfigsCommand.alter(terminal, admin, resource, changes);
       }
     }
   }
@@ -274,11 +281,20 @@ public record TopicsCommand(Terminal terminal) {
       footer = "  ./barnabas topics delete flights greetings")
   void delete(
       @Mixin ChangeOptions here,
+      @Mixin ForceOption force,
       @Parameters(paramLabel = "TOPIC", arity = "1..*") List<String> topics) {
     try (var admin = here.admin()) {
       Topology known = admin.ask((one, reply) -> one.describe(topics, reply));
       List<String> absent =
           topics.stream().filter(name -> MissingTopics.isAbsent(known, name)).distinct().toList();
+      force.check(
+          terminal,
+          here.dryRun,
+          () ->
+              known.topics().values().stream()
+                  .filter(topic -> topics.contains(topic.name()) && topic.error() == ErrorCode.NONE)
+                  .flatMap(topic -> new TopicReaders(admin, topic).againstDeletion().stream())
+                  .toList());
       for (String topic : new LinkedHashSet<>(topics)) {
         if (absent.contains(topic)) {
           continue;

@@ -3,11 +3,13 @@ package barnabas.tools.admin;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.deletion.TopicReaders;
 import barnabas.admin.offsets.OffsetPlan;
 import barnabas.admin.offsets.OffsetTarget;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Topology;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.ForceOption;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
@@ -42,6 +44,8 @@ public final class TrimCommand implements Callable<Integer> {
 
   @Mixin PartitionChoice partitions = new PartitionChoice();
 
+  @Mixin ForceOption force = new ForceOption();
+
   @ArgGroup(exclusive = true, multiplicity = "1")
   OffsetOptions offsets = new OffsetOptions();
 
@@ -64,6 +68,7 @@ public final class TrimCommand implements Callable<Integer> {
       if (plan.moves().isEmpty()) {
         throw new ToolFailure(topic + " has no such partition");
       }
+      force.check(terminal, !execute, () -> new TopicReaders(admin, known).againstTrim(plan));
       if (execute) {
         plan.changes().deleteRecords(admin);
       }

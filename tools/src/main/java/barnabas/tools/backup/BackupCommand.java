@@ -1,10 +1,12 @@
 package barnabas.tools.backup;
 
+import barnabas.admin.deletion.ServiceReaders;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.Sizes;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Topology;
+import barnabas.client.UserAdmin;
 import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Table;
@@ -15,6 +17,7 @@ import barnabas.tools.transfer.TopicSelection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,6 +53,11 @@ public final class BackupCommand implements Callable<Integer> {
       description = "Read all records again, even if another cluster made the last backup.")
   boolean full;
 
+  @Option(
+      names = "--unencrypted",
+      description = "Store password hashes and connectors' passwords without encryption.")
+  boolean allowsSecrets;
+
   public BackupCommand(Terminal terminal) {
     this.terminal = terminal;
   }
@@ -61,6 +69,9 @@ public final class BackupCommand implements Callable<Integer> {
         && !Files.exists(Path.of(location))) {
       throw ToolFailure.usage(
           "there is no subcommand %s; for a new folder, write ./%s".formatted(location, location));
+    }
+    if (place.passwordFile == null && !allowsSecrets) {
+      requireNoSecrets();
     }
     if (connecting.dryRun) {
       showTopics();
@@ -91,6 +102,27 @@ public final class BackupCommand implements Callable<Integer> {
               "newSize",
               run.readBytes()));
       return 0;
+    }
+  }
+
+  /// Comes before the destination is opened, since its first backup decides on encryption.
+  private void requireNoSecrets() {
+    List<String> secrets = new ArrayList<>();
+    try (Endpoint cluster = Endpoint.patient(connecting, new Notes(terminal, "backup")::add)) {
+      List<UserAdmin.Credential> users =
+          cluster.ask((one, reply) -> new UserAdmin(one).list(reply));
+      if (!users.isEmpty()) {
+        secrets.add("the hashes of users' passwords");
+      }
+      String connectors = ServiceReaders.CONNECT_CONFIGS;
+      if (selection.has(connectors) && cluster.describe().topic(connectors) != null) {
+        secrets.add("the passwords of connectors");
+      }
+    }
+    if (!secrets.isEmpty()) {
+      throw new ToolFailure(
+          "the backup would have %s without encryption; give --password-file FILE with a new or encrypted destination, or --unencrypted"
+              .formatted(String.join(" and ", secrets)));
     }
   }
 

@@ -189,9 +189,6 @@ final class BackupRun {
               throw new ToolFailure(denied);
             });
     ExportCredentialsResponse users = cluster.ask((one, reply) -> new UserAdmin(one).export(reply));
-    if (!users.credentials().isEmpty() && !repository.isEncrypted()) {
-      notes.add("the backup has hashes of passwords, and is not encrypted");
-    }
     SortedMap<String, String> configs = new TreeMap<>();
     DescribeConfigsResponse.DescribeConfigsResult described =
         cluster.ask(

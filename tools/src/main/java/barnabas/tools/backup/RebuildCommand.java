@@ -5,6 +5,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.ExpiredRecords;
 import barnabas.tools.transfer.KeptGroups;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TargetTopics;
@@ -35,6 +36,8 @@ public final class RebuildCommand implements Callable<Integer> {
   String location = "";
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
+  @Mixin ExpiredRecords expired = new ExpiredRecords();
+
   @Mixin KeptGroups kept = new KeptGroups();
 
   @Option(
@@ -93,7 +96,7 @@ public final class RebuildCommand implements Callable<Integer> {
               store, target, plan, new TargetTopics(target, notes, replicationFactor), notes);
       terminal.report(
           json,
-          run.run(kept, connectors)
+          run.run(kept, expired, connectors)
               ? "rebuilt "
                   + Counts.partitions(plan.logs().size())
                   + "; if the old cluster is gone for good, run 'cluster take-over'"

@@ -2,6 +2,7 @@ package barnabas.tools.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.records.Retention;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.CopyAdmin;
@@ -19,6 +20,7 @@ import barnabas.replica.remote.StateFolder;
 import barnabas.replica.schema.StatePart;
 import barnabas.tools.transfer.ClusterSettings;
 import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.ExpiredRecords;
 import barnabas.tools.transfer.KeptGroups;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.TargetTopics;
@@ -45,7 +47,7 @@ record RebuildRun(
   private static final byte DEFAULT_CONFIG = 5;
 
   /// @return false if an earlier run has done everything
-  boolean run(KeptGroups kept, boolean startsConnect) throws IOException {
+  boolean run(KeptGroups kept, ExpiredRecords expired, boolean startsConnect) throws IOException {
     Topology cluster = target.describe();
     SortedMap<String, TopicDefinition> existing =
         topics.find(name -> InternalTopic.named(name) == null);
@@ -69,8 +71,11 @@ record RebuildRun(
     if (fills) {
       brokerConfigs.putAll(settings.clusterConfigs());
       brokerConfigs.putAll(configs(target, ConfigAdmin.Resource.allBrokers()));
+      var defaults = new Configs(ConfigCatalogue.load(), 0, brokerConfigs);
+      List<String> unlimited =
+          expired.topicsToKeep(plan.topics().keySet(), name -> hasExpired(name, defaults), notes);
       settings.setConfigs(key -> !SettingsRestore.SERVICE_KEYS.contains(key));
-      createTopics(new Configs(ConfigCatalogue.load(), 0, brokerConfigs), cluster.brokers().size());
+      createTopics(defaults, unlimited, cluster.brokers().size());
       restoreSchemas();
       restoreGroups(settings.settings(), kept);
       settings.restore();
@@ -127,10 +132,29 @@ record RebuildRun(
     }
   }
 
-  private void createTopics(Configs defaults, int brokers) {
+  private boolean hasExpired(String name, Configs defaults) {
+    RemoteTopics.Found found = requireNonNull(plan.topics().get(name));
+    Map<String, String> own = configsOf(found.definition(), defaults);
+    var retention =
+        new Retention(
+            name,
+            Map.of(
+                Retention.MS,
+                defaults.topic(ClusterImage.EMPTY, own, Retention.MS),
+                Retention.POLICY,
+                defaults.topic(ClusterImage.EMPTY, own, Retention.POLICY)));
+    long nowMs = System.currentTimeMillis();
+    return found.logs().stream().anyMatch(log -> retention.isExpired(log.oldestMs(), nowMs));
+  }
+
+  /// @param unlimited the topics that keep their expired records
+  private void createTopics(Configs defaults, List<String> unlimited, int brokers) {
     Map<String, TopicDefinition> created = new TreeMap<>();
     for (RemoteTopics.Found found : plan.topics().values()) {
       TopicDefinition topic = found.definition();
+      if (unlimited.contains(topic.name())) {
+        topic = topic.changed(topic.name(), ExpiredRecords.KEEPING);
+      }
       found.adopt(
           target,
           predecessors(),

@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,7 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
   /// A partition's records in the store.
   ///
   /// @param number the manifest's; 0 if there is none
+  /// @param oldestMs the largest timestamp in its first object; -1 if there is none
   /// @param manifest without its objects and producers
   /// @param damage why the partition's records can't be used
   record Log(
@@ -91,10 +93,11 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
       int leaderEpoch,
       long startOffset,
       long nextProducerId,
+      long oldestMs,
       Manifest manifest,
       @Nullable String damage) {
     static Log empty(long offset, @Nullable String damage) {
-      return new Log(0, 0, offset, 0, Manifest.DEFAULT, damage);
+      return new Log(0, 0, offset, 0, -1, Manifest.DEFAULT, damage);
     }
 
     long endOffset() {
@@ -249,15 +252,29 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
             || !configs.containsKey("remote.log.delete.on.disable"));
   }
 
+  private long oldestMs(RemoteLog log, long startOffset) throws IOException {
+    Predicate<Manifest.Entry> isRetained = each -> each.endOffset() > startOffset;
+    Manifest.Entry page =
+        log.manifest().pages().stream().filter(isRetained).findFirst().orElse(null);
+    return (page == null ? log.manifest().objects() : log.page(store, page))
+        .stream()
+            .filter(isRetained)
+            .mapToLong(Manifest.Entry::retainedFromMs)
+            .findFirst()
+            .orElse(-1);
+  }
+
   private Log read(PartitionId id) throws IOException {
     RemotePointer pointer = cluster.image().remoteLogs().pointer(id);
     RemoteLog log;
+    long oldestMs;
     try {
       log =
           NewestManifest.find(
               store,
               new RemotePrefix(cluster.clusterId(), id),
               pointer.number() == 0 ? List.of() : Predecessors.of(cluster.image()));
+      oldestMs = log == null ? -1 : oldestMs(log, pointer.startOffset());
     } catch (DamagedObject damage) {
       return Log.empty(pointer.endOffset(), damage.getMessage());
     }
@@ -274,6 +291,7 @@ record RemoteTopics(ObjectStore store, StoredCluster cluster) {
         log.name().leaderEpoch(),
         Math.max(pointer.startOffset(), manifest.startOffset()),
         log.nextProducerId(),
+        oldestMs,
         manifest.withPages(List.of()).withObjects(List.of()).withProducers(Reader.NO_BYTES),
         null);
   }

@@ -100,10 +100,6 @@ final class Repository implements AutoCloseable {
     return new Repository(store, location, encryption(header, location, password));
   }
 
-  boolean isEncrypted() {
-    return encryption != null;
-  }
-
   /// The ids of the complete backups, oldest first.
   List<String> ids() {
     return io(() -> store.list(MANIFESTS)).keySet().stream().filter(ID.asMatchPredicate()).toList();

@@ -1,5 +1,8 @@
 package barnabas.tools.backup;
 
+import static java.util.Objects.requireNonNull;
+
+import barnabas.admin.records.Retention;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
@@ -15,6 +18,7 @@ import barnabas.tools.output.Terminal;
 import barnabas.tools.schemas.RegistryMerge;
 import barnabas.tools.schemas.RegistryOptions;
 import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.ExpiredRecords;
 import barnabas.tools.transfer.KeptGroups;
 import barnabas.tools.transfer.Notes;
 import barnabas.tools.transfer.SchemaCopy;
@@ -32,6 +36,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +61,8 @@ public final class RestoreCommand implements Callable<Integer> {
   @Mixin RepositoryOptions place = new RepositoryOptions();
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
   @Mixin TopicSelection selection = new TopicSelection();
+  @Mixin ExpiredRecords expired = new ExpiredRecords();
+
   @Mixin KeptGroups kept = new KeptGroups();
   @Mixin RegistryOptions registry = new RegistryOptions();
 
@@ -107,7 +114,7 @@ public final class RestoreCommand implements Callable<Integer> {
     long untilMs =
         until == null
             ? Long.MAX_VALUE
-            : Times.milliseconds("--until: ", until, System.currentTimeMillis());
+            : Times.toSearchFor("--until: ", until, System.currentTimeMillis());
     configs = Units.plain(configs);
     TargetTopics.requireValid(configs);
     var notes = new Notes(terminal, "restore");
@@ -122,6 +129,7 @@ public final class RestoreCommand implements Callable<Integer> {
       if (topics.hasOwnSchemas()) {
         wanted.remove(TargetTopics.SCHEMAS);
       }
+      keepExpired(wanted, repository, notes);
       var run = new RestoreRun(target, repository, manifest, point, wanted, topics, notes);
       SortedMap<String, TopicDefinition> existing = run.check();
       // In a cluster that is in use, they would bring back deleted users and revoked permissions.
@@ -131,7 +139,6 @@ public final class RestoreCommand implements Callable<Integer> {
         notes.add(
             "the cluster has other topics, so only --settings would restore users, ACLs, quotas and configs");
       }
-      warnOfRetention(wanted, notes);
       if (point.isChosen()) {
         warnOfEarlierRecords(repository, manifest, notes);
         checkCuts(wanted, point, repository, notes);
@@ -342,25 +349,38 @@ public final class RestoreCommand implements Callable<Integer> {
     return "";
   }
 
-  private static void warnOfRetention(Map<String, Manifest.StoredTopic> wanted, Notes notes) {
-    List<String> expired = new ArrayList<>();
-    wanted.forEach(
-        (name, topic) -> {
-          long retentionMs = Long.parseLong(topic.definition().config("retention.ms").strip());
-          long oldestMs = System.currentTimeMillis() - retentionMs;
-          if (topic.definition().hasPolicy("delete")
-              && retentionMs >= 0
-              && topic.partitions().stream()
-                  .flatMap(partition -> partition.pieces().stream())
-                  .anyMatch(
-                      piece -> piece.timestampMaxMs() >= 0 && piece.timestampMaxMs() < oldestMs)) {
-            expired.add(name);
-          }
-        });
-    if (!expired.isEmpty()) {
-      notes.add(
-          "retention will soon delete old records of %s; --config retention.ms=-1 keeps them"
-              .formatted(Notes.list(expired)));
+  private void keepExpired(
+      Map<String, Manifest.StoredTopic> wanted, Repository repository, Notes notes) {
+    Predicate<String> hasExpired = name -> hasExpired(requireNonNull(wanted.get(name)), repository);
+    for (String name : expired.topicsToKeep(wanted.keySet(), hasExpired, notes)) {
+      wanted.computeIfPresent(
+          name,
+          (_, topic) ->
+              new Manifest.StoredTopic(
+                  topic.definition().changed(name, ExpiredRecords.KEEPING), topic.partitions()));
     }
+  }
+
+  /// Retention deletes from a partition's start, so the first batch decides.
+  private static boolean hasExpired(Manifest.StoredTopic topic, Repository repository) {
+    Retention retention = topic.definition().retention();
+    long nowMs = System.currentTimeMillis();
+    return retention.ms() >= 0
+        && topic.partitions().stream()
+            .anyMatch(each -> retention.isExpired(firstTimestampMs(each, repository), nowMs));
+  }
+
+  /// -1 if the partition has no record.
+  private static long firstTimestampMs(Manifest.StoredPartition stored, Repository repository) {
+    for (Manifest.Piece piece : stored.pieces()) {
+      for (RecordBatch batch : RecordBatches.in(repository.batches(piece))) {
+        if (batch.nextOffset() > stored.startOffset()
+            && !batch.isControl()
+            && batch.recordCount() > 0) {
+          return batch.maxTimestamp();
+        }
+      }
+    }
+    return -1;
   }
 }

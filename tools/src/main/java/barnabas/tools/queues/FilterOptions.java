@@ -55,7 +55,7 @@ final class FilterOptions {
     long sinceMs =
         since == null
             ? Long.MIN_VALUE
-            : Times.milliseconds("--since: ", since, System.currentTimeMillis());
+            : Times.toSearchFor("--since: ", since, System.currentTimeMillis());
     return new DeadLetterFilter(topic, key, text, reason, sinceMs, ids, resent);
   }
 }

@@ -8,6 +8,7 @@ import barnabas.admin.queues.QueueReport.QueueCounts;
 import barnabas.admin.queues.QueueSettings;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
+import barnabas.client.QueueSetup;
 import barnabas.client.TopicPartition;
 import barnabas.tools.admin.OffsetOptions;
 import barnabas.tools.connection.ChangeOptions;
@@ -155,6 +156,9 @@ public record QueuesCommand(Terminal terminal) {
         throw new ToolFailure("cannot reset " + group + ": no such partition or start offset");
       }
       if (execute) {
+        if (before.isEmpty()) {
+          admin.<Boolean>change((one, reply) -> new QueueSetup(one).prepare(group, reply));
+        }
         plan.resetQueue(admin, group);
       }
       var table = new Table("TOPIC", "PARTITION", "START OFFSET", "NEW START OFFSET");

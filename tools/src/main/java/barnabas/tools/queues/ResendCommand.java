@@ -9,6 +9,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.ProducerSettings;
 import barnabas.schemas.format.RecordDecoder;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.ForceOption;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.schemas.CommandSchemas;
 import barnabas.tools.schemas.RegistryOptions;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "resend",
     description = {
-      "Appends dead letters to their partitions again, as new records. Every group that reads the topic gets them.",
+      "Appends dead letters to their partitions again, as new records. It refuses if other groups read the topic.",
       "Only counts them, unless --execute is given."
     },
     footer = {
@@ -37,6 +38,8 @@ public final class ResendCommand implements Runnable {
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
   @Mixin FilterOptions selection = new FilterOptions();
   @Mixin RegistryOptions registry = new RegistryOptions();
+
+  @Mixin ForceOption force = new ForceOption();
 
   @Parameters(paramLabel = "QUEUE")
   String group = "";
@@ -63,6 +66,7 @@ public final class ResendCommand implements Runnable {
     try (var admin = connecting.admin();
         ToolLoop loop = connecting.loop()) {
       var letters = new DeadLetters(admin, group, decoder);
+      force.check(terminal, !execute, () -> letters.otherReaders(filter));
       if (!execute) {
         DeadLetters.Resent counted = letters.resend(filter, null);
         terminal.println(

@@ -8,6 +8,7 @@ import barnabas.admin.queues.QueueSettings;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
+import barnabas.client.QueueSetup;
 import barnabas.metadata.config.ShareConfigs;
 import barnabas.record.DeadLetterHeaders;
 import barnabas.tools.connection.ChangeOptions;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,14 +33,14 @@ import picocli.CommandLine.Parameters;
     name = "set",
     description = {
       "Sets how a queue retries, orders and gives up. The queue need not exist yet.",
+      "A new queue begins at the earliest record, reads committed records, and has dead letters.",
       "These are configs of the group, which 'configs' can set too."
     },
     footer = {
-      "  ./barnabas queues set mailers --backoff 1s,10s,5m --attempts 4 --dead-letters",
-      "  ./barnabas queues set payments --order-by-key --from earliest"
+      "  ./barnabas queues set mailers --backoff 1s,10s,5m --attempts 4",
+      "  ./barnabas queues set payments --order-by-key --from latest"
     })
 public final class SetCommand implements Runnable {
-  private static final String ENABLE = "errors.deadletterqueue.group.enable";
   private static final String PREFIX = "dlq.";
 
   private final Terminal terminal;
@@ -74,7 +76,7 @@ public final class SetCommand implements Runnable {
       names = "--from",
       paramLabel = "WHERE",
       description =
-          "Where the queue begins in a topic that is new to it: earliest, latest (the default), or an age such as 2h.")
+          "Where the queue begins in a topic that is new to it: earliest (the default), latest, or an age such as 2h.")
   @Nullable String from;
 
   @Option(
@@ -86,7 +88,7 @@ public final class SetCommand implements Runnable {
   @Option(
       names = "--dead-letter-topic",
       paramLabel = "TOPIC",
-      description = "The same with this topic instead of dlq.QUEUE. Empty for none.")
+      description = "The same with this topic instead of QUEUE.dlq. Empty for none.")
   @Nullable String deadLetterTopic;
 
   public SetCommand(Terminal terminal) {
@@ -111,13 +113,20 @@ public final class SetCommand implements Runnable {
 
   @Override
   public void run() {
-    String topic =
-        deadLetterTopic == null && deadLetters
-            ? PREFIX + group.replaceAll("[^\\w.-]", "_")
-            : deadLetterTopic;
-    if (topic != null && !topic.isEmpty() && !topic.startsWith(PREFIX)) {
+    SortedMap<String, @Nullable String> changes = given();
+    try (var admin = connecting.admin()) {
+      change(admin, changes);
+    }
+  }
+
+  private SortedMap<String, @Nullable String> given() {
+    String topic = deadLetterTopic;
+    if (topic != null
+        && !topic.isEmpty()
+        && !topic.startsWith(PREFIX)
+        && !topic.endsWith(DeadLetterHeaders.TOPIC_SUFFIX)) {
       throw ToolFailure.usage(
-          "--dead-letter-topic: the name must begin with dlq. If the brokers have another errors.deadletterqueue.topic.name.prefix, use './barnabas configs'");
+          "--dead-letter-topic: the name must end with .dlq or begin with dlq. If the brokers have another errors.deadletterqueue.topic.name.prefix, use './barnabas configs'");
     }
     var changes = new TreeMap<String, @Nullable String>();
     changes.put(QueueSettings.BACKOFF, backoff == null ? null : delays(backoff));
@@ -127,45 +136,69 @@ public final class SetCommand implements Runnable {
     changes.put(QueueSettings.ORDERED, ordered == null ? null : ordered.toString());
     changes.put(QueueSettings.START, from == null ? null : start(from));
     changes.put(QueueSettings.DEAD_LETTERS, topic);
-    changes.put("errors.deadletterqueue.copy.record.enable", topic == null ? null : "true");
+    changes.put(QueueSetup.COPIES, topic != null || deadLetters ? "true" : null);
     changes.values().removeIf(Objects::isNull);
+    return changes;
+  }
+
+  /// Adds the defaults of a new queue, and the name of the topic for `--dead-letters`.
+  private void addDefaults(BlockingAdmin admin, SortedMap<String, @Nullable String> changes) {
+    SortedMap<String, String> defaults =
+        admin.ask((one, reply) -> new QueueSetup(one).defaults(group, reply));
+    defaults.forEach(changes::putIfAbsent);
+    String usual =
+        admin.ask((one, reply) -> reply.answered(new QueueSetup(one).deadLetterTopic(group)));
+    if (deadLetters && !changes.containsKey(QueueSettings.DEAD_LETTERS)) {
+      String present = QueueSettings.of(admin, group).deadLetterTopic();
+      changes.put(QueueSettings.DEAD_LETTERS, present == null ? usual : present);
+    }
+    if (deadLetterTopic != null
+        && !deadLetterTopic.isEmpty()
+        && !deadLetterTopic.startsWith(PREFIX)
+        && !usual.endsWith(DeadLetterHeaders.TOPIC_SUFFIX)) {
+      throw new ToolFailure(
+          "--dead-letter-topic: this cluster needs a name that begins with dlq., until './barnabas cluster finalize'");
+    }
     if (changes.isEmpty()) {
       throw ToolFailure.usage("give what to set, such as --backoff 1s,10s,5m or --dead-letters");
     }
-    try (var admin = connecting.admin()) {
-      boolean exists = Lookups.queueExists(admin, group);
-      var resource = ConfigAdmin.Resource.group(group);
-      String mode = ShareConfigs.RELEASE_BACKOFF + "mode";
-      if ("".equals(changes.get(QueueSettings.BACKOFF))
-          && QueueSettings.keysSet(admin, List.of(group))
-              .getOrDefault(group, List.of())
-              .contains(mode)) {
-        // Without the queue's own backoff, that of Kafka's configs would apply.
-        changes.put(mode, "off");
-      }
-      boolean needsTopic = topic != null && !topic.isEmpty();
-      if (needsTopic || connecting.dryRun) {
-        // Settings that are refused must leave no topic behind.
-        admin.<AlterConfigsResourceResponse>validate(
-            (one, reply) -> one.configs().alter(resource, changes, reply));
-      }
-      if (needsTopic) {
-        prepare(admin, Objects.requireNonNull(topic));
-      }
-      if (!connecting.dryRun) {
-        admin.alterConfigs(resource, changes);
-      }
-      terminal.out().addResult(Map.of("queue", group, "configs", changes));
-      if (connecting.dryRun) {
-        changes.forEach((key, value) -> terminal.println(key + " is " + value));
-        return;
-      }
-      QueueSettings settings = QueueSettings.ifAllowed(admin, group);
-      terminal.println(group + ": " + (settings == null ? "changed" : settings.text()));
-      if (exists && from != null) {
-        terminal.message(
-            "queues set: --from applies only to topics that are new to the queue; './barnabas queues reset' moves it in the others");
-      }
+  }
+
+  private void change(BlockingAdmin admin, SortedMap<String, @Nullable String> changes) {
+    boolean exists = Lookups.queueExists(admin, group);
+    addDefaults(admin, changes);
+    String topic = changes.get(QueueSettings.DEAD_LETTERS);
+    var resource = ConfigAdmin.Resource.group(group);
+    String mode = ShareConfigs.RELEASE_BACKOFF + "mode";
+    if ("".equals(changes.get(QueueSettings.BACKOFF))
+        && QueueSettings.keysSet(admin, List.of(group))
+            .getOrDefault(group, List.of())
+            .contains(mode)) {
+      // Without the queue's own backoff, that of Kafka's configs would apply.
+      changes.put(mode, "off");
+    }
+    boolean needsTopic = topic != null && !topic.isEmpty();
+    if (needsTopic || connecting.dryRun) {
+      // Settings that are refused must leave no topic behind.
+      admin.<AlterConfigsResourceResponse>validate(
+          (one, reply) -> one.configs().alter(resource, changes, reply));
+    }
+    if (needsTopic) {
+      prepare(admin, Objects.requireNonNull(topic));
+    }
+    if (!connecting.dryRun) {
+      admin.alterConfigs(resource, changes);
+    }
+    terminal.out().addResult(Map.of("queue", group, "configs", changes));
+    if (connecting.dryRun) {
+      changes.forEach((key, value) -> terminal.println(key + " is " + value));
+      return;
+    }
+    QueueSettings settings = QueueSettings.ifAllowed(admin, group);
+    terminal.println(group + ": " + (settings == null ? "changed" : settings.text()));
+    if (exists && from != null) {
+      terminal.message(
+          "queues set: --from applies only to topics that are new to the queue; './barnabas queues reset' moves it in the others");
     }
   }
 
@@ -183,13 +216,9 @@ public final class SetCommand implements Runnable {
   }
 
   private void prepare(BlockingAdmin admin, String topic) {
-    if (Lookups.topic(admin, topic) == null) {
-      var configs =
-          Map.of(ENABLE, "true", "max.message.bytes", "" + DeadLetterHeaders.BATCH_BYTES_MAX);
-      admin.createTopic(topic, 1, (short) -1, configs);
+    if (admin.<Boolean>changeOrValidate(
+        (one, reply) -> new QueueSetup(one).prepareTopic(topic, reply))) {
       terminal.println("created " + topic);
-    } else {
-      admin.alterConfigs(ConfigAdmin.Resource.topic(topic), new TreeMap<>(Map.of(ENABLE, "true")));
     }
   }
 }

@@ -28,12 +28,22 @@ final class ByteLines implements AutoCloseable {
 
   /// Whether input is available without blocking. A buffered, unterminated line does not count.
   boolean ready() throws IOException {
+    return ready('\n');
+  }
+
+  /// The same for records that end with another character.
+  boolean ready(char last) throws IOException {
     for (int at = from; at < to; at++) {
-      if (buffer[at] == '\n') {
+      if (buffer[at] == last) {
         return true;
       }
     }
     return in.available() > 0;
+  }
+
+  /// The next byte, or -1 at the end.
+  int read() throws IOException {
+    return from < to || fill() ? buffer[from++] & 0xff : -1;
   }
 
   /// Whether the last line had no newline.

@@ -1,5 +1,6 @@
 package barnabas.tools.records;
 
+import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.connection.MissingTopics;
 import barnabas.admin.connection.ToolLoop;
@@ -10,7 +11,9 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.AcquiredRecord.AcknowledgeType;
 import barnabas.client.Admin;
 import barnabas.client.ConsumerSettings;
+import barnabas.client.QueueSetup;
 import barnabas.client.ShareConsumerSettings;
+import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.schemas.format.RecordDecoder;
 import barnabas.tools.connection.ConnectionOptions;
@@ -39,7 +42,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "consume",
     description = {
-      "Prints the records of topics up to the end that they have when the command begins.",
+      "Prints the committed records of topics up to the end that they have when the command begins.",
       "With a group, resumes where the group stopped, and commits what was printed.",
       "On a terminal, keys and values that name a schema are printed as JSON."
     },
@@ -54,7 +57,7 @@ import picocli.CommandLine.TypeConversionException;
       "  ./barnabas consume flights --from -5 --partition 2    the last five of partition 2",
       "  ./barnabas consume orders --from 10m --key 17         of the last ten minutes, key 17",
       "  ./barnabas consume flights --from latest --follow --format '%%p %%o %%k: %%s\\n'",
-      "  ./barnabas consume invoices --isolation-level read_committed",
+      "  ./barnabas consume flights --partition 0 --from 100 --until 200",
       "  ./barnabas consume orders --decode | jq .amount       Avro, Protobuf or JSON Schema",
       "  ./barnabas consume flights --json | jq .value"
     })
@@ -106,8 +109,10 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   @Option(
       names = "--until",
-      paramLabel = "TIME",
-      description = "Stop before the first record of this time or later, in each partition.")
+      paramLabel = "WHERE",
+      description =
+          "In each partition, stop before this offset, or before the first record of this time or"
+              + " later.")
   @Nullable String until;
 
   @Option(
@@ -138,8 +143,8 @@ public final class ConsumeCommand implements Callable<Integer> {
       names = "--isolation-level",
       paramLabel = "LEVEL",
       description =
-          "read_committed leaves out aborted transactions and stops before open ones"
-              + " (default: read_uncommitted).")
+          "read_committed (default) leaves out aborted transactions and stops before open ones;"
+              + " read_uncommitted prints their records too.")
   @Nullable String isolation;
 
   @Option(
@@ -189,13 +194,18 @@ public final class ConsumeCommand implements Callable<Integer> {
     long nowMs = System.currentTimeMillis();
     StartingPoint start =
         since == null
-            ? StartingPoint.of(from, nowMs)
+            ? StartingPoint.of("--from", from, nowMs)
             : new StartingPoint.Since(Times.toSearchFor("--since: ", since, nowMs));
     check(start);
-    long untilMs =
-        until == null
-            ? Admin.LATEST
-            : Times.toSearchFor("--until: ", until, System.currentTimeMillis());
+    var wish =
+        new RecordSelection(
+            topics.stream().distinct().toList(),
+            partitions,
+            start,
+            StartingPoint.of("--until", until == null ? "latest" : until, nowMs),
+            count,
+            key,
+            follow);
     boolean decodes = decode || (terminal.screens().out() && !noDecode);
     var schemas = new CommandSchemas("consume", registry, connecting, terminal);
     RecordDecoder decoder = decodes ? new RecordDecoder(schemas) : RecordDecoder.NONE;
@@ -209,14 +219,14 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
     ConsumerSettings settings = settings(start);
     try (ToolLoop loop = connecting.loop()) {
-      List<String> distinct = topics.stream().distinct().toList();
-      reportAbsent(loop, distinct);
-      var wish = new ConsumeRun.Selection(distinct, partitions, start, untilMs, count, key, follow);
+      reportAbsent(loop, wish.topics());
       ConsumeRun reading =
           loop.await(
               promise -> promise.complete(new ConsumeRun(loop, settings, wish, printed, terminal)));
       try (var _ = new ShutdownHook(reading::interrupt)) {
-        loop.<Boolean>await(reading::begin);
+        if (!loop.<Boolean>await(reading::begin)) {
+          return ToolFailure.REFUSED;
+        }
       }
       if (decodingFailed.getAsBoolean()) {
         throw new ToolFailure("all records were printed, but some could not be decoded");
@@ -237,18 +247,38 @@ public final class ConsumeCommand implements Callable<Integer> {
             : reject ? AcknowledgeType.REJECT : AcknowledgeType.ACCEPT;
     try (var admin = connecting.admin();
         ToolLoop loop = connecting.loop()) {
-      if (!Lookups.queueExists(admin, name)
-          && !QueueSettings.keysSet(admin, List.of(name))
-              .getOrDefault(name, List.of())
-              .contains(QueueSettings.START)) {
-        terminal.message(
-            "consume: %s is a new queue; it skips existing records, unless './barnabas queues set %s --from earliest' came first"
-                .formatted(name, name));
-      }
+      boolean exists = Lookups.queueExists(admin, name);
       List<String> distinct = topics.stream().distinct().toList();
       reportAbsent(loop, distinct);
+      if (!exists
+          && !admin.<Boolean>change((one, reply) -> new QueueSetup(one).prepare(name, reply))) {
+        terminal.message(
+            "consume: this user may not read the configs of the new queue %s; the queue skips existing records and has no dead letters, unless './barnabas queues set %1$s' came first"
+                .formatted(name));
+      }
+      if (!follow) {
+        warnOfOpenTransactions(admin, name, distinct);
+      }
       new QueueRun(loop, settings, admin, printed, decodingFailed, terminal)
           .run(distinct, verdict, count, follow);
+    }
+  }
+
+  private void warnOfOpenTransactions(BlockingAdmin admin, String name, List<String> read) {
+    List<TopicPartition> held = new ArrayList<>();
+    for (String topic : read) {
+      Topology.Topic online = Lookups.online(Lookups.existingTopic(admin, topic));
+      Map<TopicPartition, Long> ends = Lookups.offsets(admin, online, Admin.LATEST);
+      Lookups.stableOffsets(admin, online)
+          .forEach(
+              (partition, stable) -> {
+                if (stable < ends.getOrDefault(partition, 0L)) {
+                  held.add(partition);
+                }
+              });
+    }
+    if (!held.isEmpty() && QueueSettings.mayReadCommitted(admin, name)) {
+      terminal.message(ConsumeRun.stopsBefore(held));
     }
   }
 
@@ -327,8 +357,8 @@ public final class ConsumeCommand implements Callable<Integer> {
     settings.put("enable.auto.commit", "false");
     // So that the end is noticed soon.
     settings.put("fetch.max.wait.ms", follow ? "500" : "50");
-    if (isolation != null) {
-      settings.put("isolation.level", isolation);
+    if (isolation != null || !connecting.given().containsKey("isolation.level")) {
+      settings.put("isolation.level", isolation == null ? "read_committed" : isolation);
     }
     if (group != null) {
       settings.put("group.id", group);

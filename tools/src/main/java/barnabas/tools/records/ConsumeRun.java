@@ -47,7 +47,7 @@ final class ConsumeRun implements ConsumerListener {
 
   private final ToolLoop loop;
   private final ConsumerSettings settings;
-  private final Selection selection;
+  private final RecordSelection selection;
   private final RecordFormat format;
   private final Terminal terminal;
   private final Consumer consumer;
@@ -68,13 +68,14 @@ final class ConsumeRun implements ConsumerListener {
   private long taken;
   private long pollCount;
   private boolean idle;
+  private boolean hasSkipped;
   private boolean stopping;
   private boolean interrupted;
 
   ConsumeRun(
       ToolLoop loop,
       ConsumerSettings settings,
-      Selection wish,
+      RecordSelection wish,
       RecordFormat format,
       Terminal terminal) {
     this.loop = loop;
@@ -91,7 +92,8 @@ final class ConsumeRun implements ConsumerListener {
     this.admin = new Admin(loop.loop(), loop.connector(), settings.client());
   }
 
-  /// On the loop: reads until there is nothing more to do, then completes the promise.
+  /// On the loop: reads until there is nothing more to do, then completes the promise with whether
+  /// no record was skipped.
   void begin(CompletableFuture<Boolean> promise) {
     ended.whenComplete(
         (done, failure) -> {
@@ -161,9 +163,8 @@ final class ConsumeRun implements ConsumerListener {
   }
 
   private void read(List<Topology.Topic> topics) {
-    if (settings.groupId() != null) {
-      consumer.subscribe(selection.topics());
-      poll();
+    if (settings.groupId() != null && (selection.follow() || !settings.readCommitted())) {
+      subscribe();
       return;
     }
     var partitions = new ArrayList<TopicPartition>();
@@ -185,12 +186,19 @@ final class ConsumeRun implements ConsumerListener {
         Admin.LATEST,
         end -> {
           highWatermarks.putAll(end);
-          if (settings.readCommitted()) {
+          if (selection.mistake(end.values()) instanceof String mistake) {
+            fail(mistake);
+          } else if (settings.readCommitted()) {
             findStableEnds(partitions);
           } else {
             findStarts(partitions, end);
           }
         });
+  }
+
+  private void subscribe() {
+    consumer.subscribe(selection.topics());
+    poll();
   }
 
   private void findStableEnds(List<TopicPartition> partitions) {
@@ -201,7 +209,11 @@ final class ConsumeRun implements ConsumerListener {
         Reply.of(
             stable -> {
               warnOfOpenTransactions(stable);
-              findStarts(partitions, stable);
+              if (settings.groupId() == null) {
+                findStarts(partitions, stable);
+              } else {
+                subscribe();
+              }
             },
             this::failed));
   }
@@ -210,16 +222,21 @@ final class ConsumeRun implements ConsumerListener {
     List<TopicPartition> held =
         stable.keySet().stream()
             .filter(one -> stable.getOrDefault(one, 0L) < highWatermarks.getOrDefault(one, 0L))
+            .filter(one -> stable.getOrDefault(one, 0L) < selection.untilOffset())
             .toList();
     if (!held.isEmpty() && !selection.follow()) {
-      String line = "consume: stops before open transactions in " + held;
-      terminal.message(line + "; './barnabas transactions list' shows them");
+      terminal.message(stopsBefore(held));
     }
+  }
+
+  static String stopsBefore(List<TopicPartition> held) {
+    return "consume: stops before open transactions in %s; './barnabas transactions list' shows them"
+        .formatted(held);
   }
 
   /// @param end how far this consumer can read now
   private void findStarts(List<TopicPartition> partitions, SortedMap<TopicPartition, Long> end) {
-    ends.putAll(end);
+    end.forEach((one, offset) -> ends.put(one, Math.min(offset, selection.untilOffset())));
     if (selection.start() instanceof StartingPoint.Since since) {
       at(partitions, since.timeMs(), found -> consumeFrom(partitions, found));
     } else if (selection.start() instanceof StartingPoint.BeforeEnd last) {
@@ -300,6 +317,7 @@ final class ConsumeRun implements ConsumerListener {
       }
       printed.put(partition, record.offset() + 1);
       if (BoundedRecords.skipReason(record.headers()) != null) {
+        hasSkipped = true;
         terminal
             .err()
             .printf(
@@ -415,7 +433,7 @@ final class ConsumeRun implements ConsumerListener {
     }
     return selection.key() == null
             && settings.groupId() == null
-            && selection.untilMs() == Admin.LATEST
+            && selection.until() instanceof StartingPoint.Latest
         ? (double) taken / Math.max(1, taken + open)
         : -1;
   }
@@ -457,13 +475,13 @@ final class ConsumeRun implements ConsumerListener {
     endSearch();
     admin.close();
     if (settings.groupId() == null || printed.isEmpty()) {
-      consumer.close(() -> ended.complete(true));
+      consumer.close(() -> ended.complete(!hasSkipped));
       return;
     }
     consumer.commit(
         printedOffsets(),
         Reply.of(
-            _ -> consumer.close(() -> ended.complete(true)),
+            _ -> consumer.close(() -> ended.complete(!hasSkipped)),
             (code, message) -> fail("the offsets were not committed: " + code + ": " + message)));
   }
 
@@ -474,26 +492,5 @@ final class ConsumeRun implements ConsumerListener {
     consumer.abandon();
     admin.close();
     ended.completeExceptionally(new ToolFailure(line));
-  }
-
-  /// The records to read.
-  ///
-  /// @param partitions only these of each topic, or all if there are none
-  /// @param untilMs where to stop: the first record of this time, or [Admin#LATEST]
-  /// @param count how many records at most
-  /// @param key only records with this key
-  /// @param follow whether to keep reading at the end
-  record Selection(
-      List<String> topics,
-      List<Integer> partitions,
-      StartingPoint start,
-      long untilMs,
-      long count,
-      @Nullable String key,
-      boolean follow) {
-
-    boolean endsAt(Record record) {
-      return untilMs != Admin.LATEST && record.timestampMs() >= untilMs;
-    }
   }
 }

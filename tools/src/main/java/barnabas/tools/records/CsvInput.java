@@ -16,7 +16,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Reads CSV when `--fields` is not given. The first line determines the separator and the meaning
-/// of a row: a plain value if there is one column, a record if the header names record parts, and
+/// of a row: a plain value if there is one column, a record if the header is `key,value`, and
 /// otherwise a row of a [CsvTable]. For compatibility with release 0.2, which knows only the comma,
 /// a first line without a comma is a single column unless an option says otherwise.
 final class CsvInput implements LineReader {
@@ -146,7 +146,13 @@ final class CsvInput implements LineReader {
     List<String> header = CsvTable.cells(first, bytes);
     List<String> names = CsvTable.stripped(header);
     if (!options.areGiven() && namesPartsOfARecord(names)) {
-      return LineFormat.of(String.join(",", names), between, absent).asQuoted();
+      String fields = String.join(",", names);
+      if (!fields.matches("(?i)key,value|value,key")) {
+        throw new ToolFailure(
+            "is ambiguous, since the columns %s may be data or the parts of a record; --as-value writes each row as a JSON object, and --fields %1$s takes the columns as parts"
+                .formatted(fields));
+      }
+      return LineFormat.of(fields, between, absent).asQuoted();
     }
     for (String name : names) {
       if (CsvTable.NUMBER.matcher(name).matches()) {

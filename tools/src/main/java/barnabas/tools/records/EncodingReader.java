@@ -42,6 +42,11 @@ record EncodingReader(LineReader lines, Encoders encoders, boolean valuesOnly)
   }
 
   @Override
+  public boolean readsJsonObjects() {
+    return lines.readsJsonObjects();
+  }
+
+  @Override
   public @Nullable String checkOnly(byte[] line) {
     return valuesOnly ? null : lines.checkOnly(line);
   }

@@ -29,6 +29,13 @@ final class EventOptions {
   boolean asValue;
 
   @Option(
+      names = "--as-record",
+      description =
+          "The fields of each JSON object are parts of a record: key, value, headers, partition and"
+              + " timestamp.")
+  boolean asRecord;
+
+  @Option(
       names = "--key-field",
       paramLabel = "NAME",
       description = "The column or JSON field that is the key; user.id for a nested one.")
@@ -60,7 +67,8 @@ final class EventOptions {
   /// A column's type in the values' schema.
   Function<String, FieldType> typeBySchema = _ -> new FieldType.Other();
 
-  /// Whether any option is given. Each of them declares that the input consists of events.
+  /// Whether any option but `--as-record` is given. Each of them declares that the input consists
+  /// of events.
   boolean areGiven() {
     return asValue || keyField != null || timestampField != null || needCsv();
   }

@@ -24,13 +24,16 @@ final class InputLines implements AutoCloseable {
   private static final int CHUNK_LINES = 1000;
 
   private final ByteLines lines;
+  private final JsonObjects objects;
   private final @Nullable FileChannel file;
   private long lineCount;
+  private boolean endsWithinLine;
   private @Nullable String warning;
   private @Nullable ToolFailure failure;
 
   private InputLines(InputStream in, boolean text, long lineBytesMax, @Nullable FileChannel file) {
     this.lines = new ByteLines(new Utf8Input(in, text), lineBytesMax);
+    this.objects = new JsonObjects(lines);
     this.file = file;
   }
 
@@ -58,12 +61,20 @@ final class InputLines implements AutoCloseable {
     }
   }
 
-  /// Whether the input is known to be a regular file, which a dying writer cannot end early.
-  boolean isFile() {
-    return file != null;
+  /// Whether the input is a regular file, which a dying writer cannot end early.
+  static boolean isFile(Terminal terminal, @Nullable Path path) {
+    return path == null
+        ? terminal.in().equals(System.in) && Files.isRegularFile(Path.of("/dev/stdin"))
+        : Files.isRegularFile(path) || !Files.exists(path);
   }
 
-  /// How many lines were read.
+  /// Whether the last line had no line end, so that it may be cut short. A JSON object shows its
+  /// own end.
+  boolean endsWithinLine() {
+    return endsWithinLine;
+  }
+
+  /// How many lines or JSON objects were read.
   long lineCount() {
     return lineCount;
   }
@@ -89,13 +100,14 @@ final class InputLines implements AutoCloseable {
       // Do not wait for a full chunk: a typed line should be sent at once.
       while (failure == null
           && records.size() < CHUNK_LINES
-          && (records.isEmpty() || lines.ready())) {
+          && (records.isEmpty() || lines.ready(reader.readsJsonObjects() ? '}' : '\n'))) {
         number = lineCount + 1;
-        byte[] line = next(reader);
+        byte[] line = reader.readsJsonObjects() ? nextObject() : next(reader);
         if (line == null) {
           records.addAll(reader.released(usual, true));
           break;
         }
+        endsWithinLine = lines.open();
         if (lineCount == 1 && lines.open()) {
           warning = reader.checkOnly(line);
         }
@@ -107,11 +119,12 @@ final class InputLines implements AutoCloseable {
         if (warning == null && Utf8.isOtherText(line)) {
           warning =
               "line %d is not in UTF-8; it was written as it is (iconv changes encodings)"
-                  .formatted(number);
+                  .formatted(lineOf(reader, number));
         }
       }
     } catch (ToolFailure wrong) {
-      failure = new ToolFailure("line %d: %s".formatted(number, wrong.getMessage()));
+      failure =
+          new ToolFailure("line %d: %s".formatted(lineOf(reader, number), wrong.getMessage()));
       if (reader.invalidatesEarlierLines()) {
         records.clear();
       }
@@ -124,6 +137,16 @@ final class InputLines implements AutoCloseable {
       throw failure;
     }
     return records;
+  }
+
+  private long lineOf(LineReader reader, long number) {
+    return reader.readsJsonObjects() ? objects.startLine() : number;
+  }
+
+  private byte @Nullable [] nextObject() throws IOException {
+    byte[] object = objects.next();
+    lineCount += object == null ? 0 : 1;
+    return object;
   }
 
   /// The next line, joined with any following lines of the same record.

@@ -28,9 +28,18 @@ import org.jspecify.annotations.Nullable;
 /// any other non-null value as its JSON. A decoded key or value needs a schema to encode its JSON.
 ///
 /// If the first object has any other field, the input consists of events: each object is a value.
+/// An object such as `{"timestamp":1,"value":2}` may be either, and is refused unless an option
+/// decides.
 final class JsonLines implements LineReader {
   private static final Set<String> IGNORED =
       Set.of("topic", "offset", "keyschemaid", "valueschemaid");
+
+  /// An object with all of these fields was read from a topic.
+  private static final Set<String> EXPORTED = Set.of("offset", "headers", "key", "value");
+
+  /// A record has these fields with their exact contents, so neither reading loses anything.
+  private static final Set<Set<String>> PAIRS =
+      Set.of(Set.of("key", "value"), Set.of("key", "value", "headers"));
 
   private final EventOptions options;
   private final EncodingOptions schemas;
@@ -51,14 +60,12 @@ final class JsonLines implements LineReader {
       return null;
     }
     if (!(JsonText.read(text) instanceof Map<?, ?> object)) {
-      throw new ToolFailure(
-          "is not a JSON object"
-              + (text.strip().startsWith("[") ? "; 'jq -c .[]' converts a list to lines" : ""));
+      throw new ToolFailure("is not a JSON object");
     }
     if (!events && object.get(RecordJson.PROBLEM) instanceof String problem) {
       throw new ToolFailure(
           "was exported without its value (%s); copy it with 'consume --json'".formatted(problem));
-    } else if (first && !events) {
+    } else if (first && !events && !options.asRecord) {
       detectEvents(object);
     }
     first = false;
@@ -67,6 +74,7 @@ final class JsonLines implements LineReader {
       String oneLine = text.lines().map(String::strip).collect(Collectors.joining());
       return options.record(usual, object, oneLine, nowMs);
     }
+    requireRecord(object);
     return fromParts(usual, object, nowMs);
   }
 
@@ -86,6 +94,27 @@ final class JsonLines implements LineReader {
                 + " chooses a key");
         return;
       }
+    }
+  }
+
+  /// @throws ToolFailure if the object may be an event, whose fields a record would lose
+  private void requireRecord(Map<?, ?> object) {
+    Set<String> names = new LinkedHashSet<>();
+    for (Object name : object.keySet()) {
+      String small = String.valueOf(name).toLowerCase(Locale.ROOT);
+      if (!LineFormat.Field.NAMES.contains(small) && !IGNORED.contains(small)) {
+        throw new ToolFailure(
+            "'%s' is not one of partition, timestamp, headers, key and value; --as-value writes each object as the value"
+                .formatted(name));
+      } else if (!names.add(small)) {
+        throw new ToolFailure(
+            "has the field %s twice; --as-value writes each object as the value".formatted(small));
+      }
+    }
+    if (!options.asRecord && !names.containsAll(EXPORTED) && !PAIRS.contains(names)) {
+      throw new ToolFailure(
+          "is ambiguous, since its fields %s may be data or the parts of a record; --as-value writes each object as the value, and --as-record takes the fields as parts"
+              .formatted(names));
     }
   }
 
@@ -109,12 +138,7 @@ final class JsonLines implements LineReader {
                     : key;
         case "value" -> value = payload(given, object, Part.VALUE, schemas.hasValueSchema());
         case "headers" -> headers = headers(usual.headers(), given);
-        case "topic", "offset", "keyschemaid", "valueschemaid" -> {}
-        default ->
-            throw new ToolFailure(
-                "'%s' is not one of partition, timestamp, headers, key and value; --as-value writes"
-                        .formatted(entry.getKey())
-                    + " each object as the value");
+        default -> {}
       }
     }
     if (value == null && object.containsKey(Part.VALUE.schemaId())) {
@@ -124,8 +148,8 @@ final class JsonLines implements LineReader {
   }
 
   @Override
-  public int open(byte[] line, int before) {
-    return openBrackets(line, before);
+  public boolean readsJsonObjects() {
+    return true;
   }
 
   /// An object may span several lines, as `jq` prints it, but no string does.
@@ -224,6 +248,9 @@ final class JsonLines implements LineReader {
     for (Object one : list) {
       if (!(one instanceof Map<?, ?> map && map.get("name") instanceof String name)) {
         throw new ToolFailure("headers: " + Json.of(one) + " has no name");
+      }
+      if (!Set.of("name", "value").containsAll(map.keySet())) {
+        throw new ToolFailure("headers: " + Json.of(one) + " has fields beside name and value");
       }
       headers.add(new Header(name, bytes(map.get("value"))));
     }

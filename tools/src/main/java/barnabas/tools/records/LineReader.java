@@ -29,6 +29,11 @@ interface LineReader {
     return 0;
   }
 
+  /// Whether [JsonObjects] splits the input, instead of [#open].
+  default boolean readsJsonObjects() {
+    return false;
+  }
+
   /// Checks input that contains no newline.
   ///
   /// @return a warning, or null

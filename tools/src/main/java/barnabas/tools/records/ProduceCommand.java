@@ -56,22 +56,12 @@ import picocli.CommandLine.Parameters;
     })
 public final class ProduceCommand implements Callable<Integer> {
 
-  @Option(
-      names = "--transactional-id",
-      paramLabel = "TRANSACTIONAL_ID",
-      description =
-          "Write all lines in one transaction, or none. Fences other producers of this id.")
-  @Nullable String transactionalId;
+  @Mixin TransactionOptions transaction = new TransactionOptions();
 
   /// An escaped record in JSON takes up to six times its bytes.
   private static final long LINE_PER_REQUEST = 8;
 
-  /// Ctrl-C also ends the writer of a pipe, and the JVM sees the end of input before the signal. A
-  /// commit waits this long, so that it does not commit truncated input.
-  private static final long SIGNAL_DELAY_MS = 500;
-
   private final Terminal terminal;
-  private final RetentionWarning retention = new RetentionWarning();
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
 
@@ -108,8 +98,8 @@ public final class ProduceCommand implements Callable<Integer> {
   @Option(
       names = "--json",
       description =
-          "Lines are JSON objects: events, or records as 'consume --json' prints them, with only"
-              + " key, value, headers, partition and timestamp.")
+          "The input is JSON objects, in lines or in an array: events, or records as"
+              + " 'consume --json' prints them.")
   boolean json;
 
   @Mixin EventOptions events = new EventOptions();
@@ -156,6 +146,18 @@ public final class ProduceCommand implements Callable<Integer> {
       description = "none, gzip, snappy, lz4 or zstd (default: none).")
   @Nullable String compression;
 
+  @Option(
+      names = "--by-hash",
+      description =
+          "In a compacted topic, choose partitions by the keys' hashes, without looking up which"
+              + " partitions have the keys.")
+  boolean byHash;
+
+  @Option(
+      names = "--allow-expired",
+      description = "Also write records that are older than the topic's retention.")
+  boolean allowsExpired;
+
   /// Completion candidates for `--compression`.
   static final class Codecs implements Iterable<String> {
     @Override
@@ -178,21 +180,25 @@ public final class ProduceCommand implements Callable<Integer> {
     if (compression != null) {
       own.put("compression.type", compression);
     }
-    if (transactionalId != null) {
-      own.put("transactional.id", transactionalId);
+    if (transaction.id != null) {
+      own.put("transactional.id", transaction.id);
     }
     ProducerSettings settings =
         connecting.settings(own, ProducerSettings::of, ProducerSettings::unknownKeys);
+    boolean isTransactional = settings.transactional() != null;
+    boolean isTyped = file == null && terminal.screens().in();
+    transaction.check(isTransactional, !isTyped && !InputLines.isFile(terminal, file));
     long lineBytesMax = LINE_PER_REQUEST * settings.requestBytesMax();
     long acknowledged;
     boolean text = json || csv || schemas.hasValueSchema();
     try (InputLines lines = InputLines.of(terminal, file, text, lineBytesMax);
-        ToolLoop loop = connecting.loop()) {
+        ToolLoop loop = connecting.loop();
+        var target = new TargetTopic(connecting, topic, byHash, allowsExpired)) {
       boolean isNew = MissingTopics.isAbsent(connecting.reach(loop, List.of(topic)), topic);
       String suggestion =
           isNew ? MissingTopics.suggestion(connecting.topicsToSuggest(loop), topic) : "";
       LineReader reader = schemas.areGiven() ? encoding(format) : format;
-      if (file == null && terminal.screens().in()) {
+      if (isTyped) {
         terminal.message("produce: each line is a record; Ctrl-D ends");
       }
       var writing = new ProduceRun(loop, settings, terminal);
@@ -200,7 +206,7 @@ public final class ProduceCommand implements Callable<Integer> {
         writing.expectNewTopic(topic, suggestion);
       }
       try (var _ = new ShutdownHook(writing::interrupt)) {
-        acknowledged = write(lines, reader, usual, writing);
+        acknowledged = write(lines, reader, usual, target, writing);
       } catch (ToolFailure failure) {
         throw isNew ? withRefusedCreation(failure) : failure;
       }
@@ -208,11 +214,8 @@ public final class ProduceCommand implements Callable<Integer> {
       if (lines.warning() != null) {
         terminal.message("produce: " + lines.warning());
       }
-      if (retention.text(topic, loop, connecting) instanceof String warning) {
-        terminal.message("produce: " + warning);
-      }
     }
-    String committed = settings.transactional() == null ? "" : " and committed";
+    String committed = isTransactional ? " and committed" : "";
     terminal.message(ProduceRun.acknowledged(acknowledged) + committed);
     return 0;
   }
@@ -233,20 +236,29 @@ public final class ProduceCommand implements Callable<Integer> {
     return failure;
   }
 
-  private long write(InputLines lines, LineReader format, ProducerRecord usual, ProduceRun writing)
+  private long write(
+      InputLines lines,
+      LineReader format,
+      ProducerRecord usual,
+      TargetTopic target,
+      ProduceRun writing)
       throws IOException {
     String problem = null;
+    long records = 0;
     try (Progress progress = terminal.progress()) {
       List<ProducerRecord> chunk = lines.next(format, usual);
-      while (!chunk.isEmpty() && writing.send(chunk)) {
-        retention.add(chunk);
+      while (!chunk.isEmpty() && writing.send(target.prepare(chunk))) {
+        records += chunk.size();
         progress.report(lines.lineCount(), "records", lines.fractionRead());
         chunk = lines.next(format, usual);
+      }
+      if (writing.isTransactional()) {
+        problem = transaction.whyIncomplete(lines, records);
       }
     } catch (ToolFailure unreadable) {
       problem = unreadable.getMessage();
     }
-    return writing.finish(problem, lines.isFile() ? 0 : SIGNAL_DELAY_MS);
+    return writing.finish(problem, transaction.commitDelayMs());
   }
 
   private LineReader encoding(LineReader format) {
@@ -260,6 +272,10 @@ public final class ProduceCommand implements Callable<Integer> {
   }
 
   private void checkEventOptions() {
+    if (events.asRecord && (!json || events.areGiven())) {
+      throw ToolFailure.usage(
+          "--as-record needs --json, without --as-value, --key-field and --timestamp-field");
+    }
     if (events.needCsv() && !csv) {
       throw ToolFailure.usage("--columns, --text-columns and --decimal-comma need --csv");
     }

@@ -109,6 +109,10 @@ final class ProduceRun {
             });
   }
 
+  boolean isTransactional() {
+    return transactions != null;
+  }
+
   /// Waits until the producer has accepted all records. Returns false if a record has failed.
   boolean send(List<ProducerRecord> records) {
     return loop.await(promise -> send(records, 0, promise));
@@ -125,6 +129,10 @@ final class ProduceRun {
         promise -> {
           Runnable close = () -> close(() -> report(trouble, promise));
           Transactions open = transactions;
+          if (open != null && refusal == null) {
+            // The abort fails the records in flight, which must not hide its cause.
+            refusal = trouble;
+          }
           if (open == null || trouble != null) {
             close.run();
           } else {

@@ -5,7 +5,8 @@ import barnabas.admin.text.ToolFailure;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// The position at which `consume` starts reading.
+/// A position in each partition, as `--from` and `--until` of `consume` name it. A bare number is
+/// always an offset.
 public sealed interface StartingPoint {
 
   /// At the earliest retained record, or at the group's committed offset.
@@ -26,7 +27,7 @@ public sealed interface StartingPoint {
   Pattern OFFSET = Pattern.compile("\\d{1,18}");
   Pattern BACK = Pattern.compile("-\\d{1,18}");
 
-  static StartingPoint of(String text, long nowMs) {
+  static StartingPoint of(String option, String text, long nowMs) {
     switch (text.toLowerCase(Locale.ROOT)) {
       case "earliest", "beginning", "start" -> {
         return new Earliest();
@@ -46,7 +47,8 @@ public sealed interface StartingPoint {
       return new Since(Times.toSearchFor("", text, nowMs));
     } catch (ToolFailure noTime) {
       throw ToolFailure.usage(
-          "--from: '"
+          option
+              + ": '"
               + text
               + "' is not earliest, latest, an offset, -N for the last N, a time such as"
               + " 2001-01-10T18:20:00Z or one ago such as 10m");

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,6 +37,8 @@ public final class FinishCommand implements Runnable {
   private final Terminal terminal;
 
   @Mixin ImportOptions options = new ImportOptions();
+
+  @Mixin ExpiredRecords expired = new ExpiredRecords();
 
   @Option(
       names = "--quiet-time",
@@ -72,6 +75,9 @@ public final class FinishCommand implements Runnable {
       SortedMap<TopicPartition, Long> ends = context.source().endOffsets(partitions);
       context.source().pause(quietMs);
       requireIdle(context.source(), ends);
+      List<String> kept =
+          expired.topicsToKeep(
+              before.importing(), name -> hasExpired(context, before, name), context.notes());
       if (dryRun) {
         terminal.println("finished " + Counts.of(before.importing().size(), "topic"));
         return;
@@ -95,6 +101,7 @@ public final class FinishCommand implements Runnable {
       }
       warn(context, plan, run.groups());
       context.topics().rememberIds(plan.sources().values(), run.groups(), copied);
+      kept.forEach(name -> context.topics().alter(name, new TreeMap<>(ExpiredRecords.KEEPING)));
       plan.importing().forEach(context.topics()::finish);
       terminal.println(
           "finished %s; point the clients to this cluster"
@@ -106,6 +113,31 @@ public final class FinishCommand implements Runnable {
             "the source has just got records that are not here, in " + Notes.list(late));
       }
     }
+  }
+
+  /// The copy may have records that the source has deleted, and may lack some that the source has.
+  private static boolean hasExpired(ImportContext context, ImportPlan plan, String name) {
+    TopicDefinition copy = requireNonNull(plan.targets().get(name));
+    TopicDefinition source = plan.sources().get(name);
+    boolean follows = source != null && source.hasKnownConfigs();
+    long retentionMs = (follows ? requireNonNull(source) : copy).retention().ms();
+    long oldestMs = System.currentTimeMillis() - retentionMs;
+    return retentionMs >= 0
+        && oldestMs > 0
+        && (beginsBefore(context.target(), copy, oldestMs)
+            || (source != null && beginsBefore(context.source(), source, oldestMs)));
+  }
+
+  /// Whether a partition's first record with a timestamp is older than a time.
+  private static boolean beginsBefore(Endpoint cluster, TopicDefinition topic, long timeMs) {
+    return !offsetsAt(cluster, topic, 0).equals(offsetsAt(cluster, topic, timeMs));
+  }
+
+  private static SortedMap<TopicPartition, Long> offsetsAt(
+      Endpoint cluster, TopicDefinition topic, long timeMs) {
+    Map<TopicPartition, Long> times = new TreeMap<>();
+    topic.partitions().forEach(each -> times.put(each, timeMs));
+    return cluster.ask((one, reply) -> one.listOffsets(times, reply));
   }
 
   /// A finished import tells the user to move all clients, so no selected topic may be left out.

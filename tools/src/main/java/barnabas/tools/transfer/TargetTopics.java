@@ -403,7 +403,7 @@ public final class TargetTopics {
     throw new ToolFailure(ErrorCode.REQUEST_TIMED_OUT, "the created topics do not appear");
   }
 
-  private void alter(String topic, SortedMap<String, @Nullable String> changes) {
+  void alter(String topic, SortedMap<String, @Nullable String> changes) {
     target.configure(new TreeMap<>(Map.of(topic, changes)));
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.records.Retention;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.ConfigAdmin;
@@ -115,6 +116,12 @@ public record TopicDefinition(
 
   public static boolean isTiered(Map<String, String> configs) {
     return Boolean.parseBoolean(configs.getOrDefault(TierConfigs.ENABLE, "").strip());
+  }
+
+  public Retention retention() {
+    Map<String, String> all = new TreeMap<>(inherited);
+    all.putAll(configs);
+    return new Retention(name, all);
   }
 
   public boolean hasPolicy(String policy) {

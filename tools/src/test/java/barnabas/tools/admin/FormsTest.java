@@ -90,7 +90,7 @@ class FormsTest {
     target.time = text;
 
     assertThat(((OffsetTarget.Time) target.target()).timeMs()).isZero();
-    assertThat(StartingPoint.of(text, NOW_MS)).isEqualTo(new StartingPoint.Since(0));
+    assertThat(StartingPoint.of("--from", text, NOW_MS)).isEqualTo(new StartingPoint.Since(0));
   }
 
   @Test

@@ -134,7 +134,7 @@ public class GroupsCommandTest {
 
     assertThat(reset("moved", "--to-time", "1970-01-01T00:00:02.5Z").done())
         .anyMatch(line -> line.matches("t +0 +2 +2"));
-    assertThat(reset("moved", "--to-time", "4000").done())
+    assertThat(reset("moved", "--to-time", "1970-01-01T00:00:04Z").done())
         .anyMatch(line -> line.matches("t +0 +2 +3"));
     assertThat(reset("moved", "--to-time", "10m").done())
         .anyMatch(line -> line.matches("t +0 +2 +4"));

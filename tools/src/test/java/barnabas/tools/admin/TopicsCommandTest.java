@@ -222,7 +222,7 @@ class TopicsCommandTest {
             "timestamp,value")
         .done();
 
-    assertThat(broker.run("topics", "trim", "long", "--to-time", "2500").done())
+    assertThat(broker.run("topics", "trim", "long", "--to-time", "1970-01-01T00:00:02.5Z").done())
         .anyMatch(line -> line.matches("long +0 +0 +2 +2"))
         .anyMatch(line -> line.matches("long +1 +0 +0 +0"))
         .contains("nothing was changed; add --execute to do it");

@@ -89,7 +89,8 @@ public class TransactionsCommandTest {
     // Retention would delete records of the year 2001 at its first check.
     run("topics alter t --config retention.ms=-1").done();
     for (String day : List.of("01", "02", "03", "01", "04")) {
-      String produce = "produce t --transactional-id import --timestamp 2001-01-" + day;
+      String produce =
+          "produce t --transactional-id import --commit-at-eof --timestamp 2001-01-" + day;
       broker.input(day + "\n", produce.split(" ")).done();
     }
 
@@ -155,10 +156,13 @@ public class TransactionsCommandTest {
 
   @Test
   void markersAndAbortedRecordsAreNeitherCountedNorLeftAsLag() {
-    broker.input("a\nb\nc\n", "produce", "t", "--transactional-id", "import").done();
+    broker
+        .input("a\nb\nc\n", "produce", "t", "--transactional-id", "import", "--commit-at-eof")
+        .done();
     open(cluster, "undone", "t", "x ".repeat(200).split(" ")).close();
 
-    assertThat(run("consume t --from -1").done()).containsExactly("x");
+    assertThat(run("consume t --isolation-level read_uncommitted --from -1").done())
+        .containsExactly("x");
     assertThat(run(COMMITTED + " --from -2").done()).containsExactly("b", "c");
     assertThat(run(COMMITTED + " --group g").done()).containsExactly("a", "b", "c");
     assertThat(run("groups describe g").out()).contains("no lag");
@@ -172,7 +176,14 @@ public class TransactionsCommandTest {
   void aLineThatCannotBeReadUndoesTheLinesBeforeIt() {
     CommandResult ran =
         broker.input(
-            "{\"value\":\"x\"}\n{]\n", "produce", "t", "--json", "--transactional-id", "import");
+            "{\"value\":\"x\"}\n{]\n",
+            "produce",
+            "t",
+            "--json",
+            "--as-value",
+            "--transactional-id",
+            "import",
+            "--commit-at-eof");
     broker.input("a\n", "produce", "t").done();
 
     assertThat(ran.refused()).contains("nothing is committed");

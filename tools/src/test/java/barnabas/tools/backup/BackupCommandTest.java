@@ -302,11 +302,11 @@ class BackupCommandTest extends TwoClusters {
     produce("orders", "a:1\n");
     produce("other", "a:1\n");
     addSettings("orders");
-    backup("").done();
+    backup(" --unencrypted").done();
     run(source, "acls remove --user alice").done();
     run(source, "topics delete orders").done();
 
-    CommandResult result = run(source, "restore " + place() + " --exclude other");
+    CommandResult result = run(source, "restore " + place() + " --exclude other,workers.dlq");
 
     result.done();
     assertThat(result.err()).contains("only --settings");

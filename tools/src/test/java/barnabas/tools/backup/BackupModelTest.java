@@ -188,7 +188,7 @@ class BackupModelTest {
 
   private static void deleteCopies(TestCluster cluster) {
     cluster
-        .run("topics delete " + String.join(" ", new ClientView(cluster).topics().keySet()))
+        .run("topics delete --force " + String.join(" ", new ClientView(cluster).topics().keySet()))
         .done();
   }
 

@@ -79,12 +79,12 @@ public final class ClusterChanges {
       case TRIM ->
           cluster
               .run(
-                  "topics trim %s --partition 0 --to-offset %d --execute"
+                  "topics trim %s --partition 0 --to-offset %d --execute --force"
                       .formatted(topic, anyOffset(topic)))
               .done();
       case CONFIGURE -> configure(topic);
       case RECREATE -> {
-        cluster.run("topics delete " + topic).done();
+        cluster.run("topics delete --force " + topic).done();
         create(topic);
       }
       case MOVE -> move(topic);
@@ -177,7 +177,7 @@ public final class ClusterChanges {
   private void configure(String topic) {
     cluster
         .run(
-            "topics alter "
+            "topics alter --force "
                 + topic
                 + " --config "
                 + anyOf("compression.type=lz4", "max.message.bytes=99999", "segment.ms=5"))

@@ -84,7 +84,7 @@ class QueueRestoreTest extends BackupFixture {
       backup("").done();
       restore("").done();
       target.run("backup --full " + place()).done();
-      target.run("topics delete jobs dlq.q dlq.q.resent").done();
+      target.run("topics delete jobs q.dlq q.dlq.resent").done();
       restore("").done();
     }
 
@@ -186,7 +186,7 @@ class QueueRestoreTest extends BackupFixture {
   private void reject(String job, int letters) {
     source.produce("jobs", "a:" + job);
     work(source, "1 --reject");
-    source.run("consume dlq.q --follow --from earliest -n " + letters).done();
+    source.run("consume q.dlq --follow --from earliest -n " + letters).done();
   }
 
   private static List<String> work(TestCluster cluster, String options) {

@@ -330,9 +330,9 @@ class RebuildCommandTest extends TieredClusters {
     old.produce("jobs", "a:lost");
     old.run("queues set q --from earliest --dead-letters").done();
     old.run("configs set --group q errors.deadletterqueue.copy.record.enable=false").done();
-    old.run("topics alter dlq.q" + TIERED).done();
+    old.run("topics alter q.dlq" + TIERED).done();
     old.run("consume jobs --queue q --follow -n 1 --reject").done();
-    awaitUpload(old, "dlq.q", 1);
+    awaitUpload(old, "q.dlq", 1);
     old.run("topics create last").done();
     old.await("the state", () -> plan().contains("\"last\""));
     old.close();

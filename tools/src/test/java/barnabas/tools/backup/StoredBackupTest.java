@@ -51,7 +51,7 @@ class StoredBackupTest extends TwoClusters {
       assertThat(run(empty, "schemas compatibility lines-value").out()).contains("FULL");
       assertThat(records(empty, "orders", "%o %s"))
           .containsExactly("0 first", "1 second", "5 third");
-      assertThat(run(empty, "consume orders -g readers").done())
+      assertThat(run(empty, "consume orders -g readers --isolation-level read_uncommitted").done())
           .containsExactly("second", "aborted", "third");
       assertThat(run(empty, "consume jobs --queue workers -n 1").done()).containsExactly("waiting");
       assertThat(run(empty, "queues describe workers").out()).contains("2100-01-01");

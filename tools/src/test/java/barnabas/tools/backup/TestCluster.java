@@ -128,7 +128,7 @@ public final class TestCluster implements AutoCloseable {
   void compact(String topic, String gone, String laterPolicy) throws Exception {
     run("topics alter "
             + topic
-            + " --config cleanup.policy=compact --config segment.ms=1 --config delete.retention.ms=0 --config min.cleanable.dirty.ratio=0")
+            + " --config cleanup.policy=compact --config segment.ms=1 --config delete.retention.ms=0 --config min.cleanable.dirty.ratio=0 --force")
         .done();
     endpoint.pause(2);
     produce(topic, "last:1");
@@ -137,7 +137,7 @@ public final class TestCluster implements AutoCloseable {
     await("compaction", () -> records(topic).stream().noneMatch(each -> each.startsWith(gone)));
     run("topics alter "
             + topic
-            + " --config delete.retention.ms=86400000 --config segment.ms=86400000 --config cleanup.policy="
+            + " --force --config delete.retention.ms=86400000 --config segment.ms=86400000 --config cleanup.policy="
             + laterPolicy)
         .done();
   }

@@ -56,7 +56,7 @@ abstract class TieredClusters {
   }
 
   static void expire(TestCluster cluster, String topic) {
-    cluster.run("topics alter " + topic + " --config retention.bytes=0").done();
+    cluster.run("topics alter " + topic + " --config retention.bytes=0 --force").done();
     cluster.await("retention", () -> listOffset(cluster, topic, -2) == 1);
   }
 

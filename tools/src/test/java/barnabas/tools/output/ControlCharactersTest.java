@@ -25,7 +25,9 @@ class ControlCharactersTest {
   static void start() throws Exception {
     broker = new Broker(folder);
     String record = "{\"value\":\"\\u001b]0;title\\u0007\\n\\tend\"}\n";
-    broker.input(record, "produce", "t", "--json", "-k", NAME, "-H", NAME + "=" + NAME).done();
+    broker
+        .input(record, "produce", "t", "--json", "--as-record", "-k", NAME, "-H", NAME + "=" + NAME)
+        .done();
     broker.run("consume", "t", "-g", NAME).done();
   }
 

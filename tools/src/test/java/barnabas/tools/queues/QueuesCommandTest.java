@@ -53,16 +53,6 @@ class QueuesCommandTest {
   }
 
   @Test
-  void onlyANewQueueWithoutAChosenStartGetsAHint() {
-    queue("chosen", "k:a\n");
-    broker.run("queues", "set", "unchosen", "--backoff", "1h").done();
-
-    assertThat(broker.run("consume chosen --queue chosen -n 1".split(" ")).err()).isEmpty();
-    assertThat(broker.run("consume chosen --queue unchosen".split(" ")).err())
-        .contains("new queue");
-  }
-
-  @Test
   void releasingEndsAtTheGroupsLockLimit() {
     queue("limited", "k:a\n".repeat(200));
     broker
@@ -92,7 +82,7 @@ class QueuesCommandTest {
   void deadLettersAreListedAndSentAgainOnce() {
     queue("failing", "k1:a\nk2:b\n", "--dead-letters");
     work("failing", 2, "--reject");
-    broker.run("consume", "dlq.failing", "--follow", "--from", "earliest", "-n", "2").done();
+    broker.run("consume", "failing.dlq", "--follow", "--from", "earliest", "-n", "2").done();
 
     assertThat(broker.run("queues", "dead", "failing", "--key", "k2").done())
         .hasSize(2)
@@ -118,7 +108,7 @@ class QueuesCommandTest {
             "errors.deadletterqueue.copy.record.enable=false")
         .done();
     work("renewed", 2, "--reject");
-    broker.run("consume", "dlq.renewed", "--follow", "--from", "earliest", "-n", "2").done();
+    broker.run("consume", "renewed.dlq", "--follow", "--from", "earliest", "-n", "2").done();
     broker.run("queues", "resend", "renewed", "--id", "0-0", "--execute").done();
     assertThat(work("renewed", 1)).containsExactly("a");
 
@@ -143,7 +133,7 @@ class QueuesCommandTest {
     broker
         .input(
             "pay\n",
-            Stream.concat(Stream.of("produce", "dlq.forged"), headers.stream())
+            Stream.concat(Stream.of("produce", "forged.dlq"), headers.stream())
                 .toArray(String[]::new))
         .done();
 
@@ -172,7 +162,7 @@ class QueuesCommandTest {
         .done();
     work("large", 2, "--reject");
     assertThat(
-            broker.run("consume", "dlq.large", "--follow", "--from", "earliest", "-n", "2").done())
+            broker.run("consume", "large.dlq", "--follow", "--from", "earliest", "-n", "2").done())
         .containsExactly(large, "b");
     broker.run("configs", "set", "--topic", "large", "max.message.bytes=100000").done();
 
@@ -262,7 +252,7 @@ class QueuesCommandTest {
     assertThat(broker.run("queues", "set", "q", "--backoff", "soon").refused())
         .contains("share.retry.backoff");
     assertThat(broker.run("queues", "set", "q", "--dead-letter-topic", "failed").misused())
-        .contains("must begin with dlq.");
+        .contains("must end with .dlq");
     assertThat(broker.run("queues", "dead", "absent").refused()).contains("there is no queue");
     assertThat(broker.run("produce", "t", "-H", "barnabas-deliver-at=10m").misused())
         .contains("not a time");

@@ -65,6 +65,9 @@ class InputLinesTest {
     var forms = new ArrayList<>(saved(JSON));
     forms.add(utf8(JSON.replace("{", "{\n  ").replace(",", ",\n  ").replace("}", "\n}")));
     forms.add(JSON.getBytes(StandardCharsets.UTF_16LE));
+    forms.add(utf8(JSON.replace('\n', '\r')));
+    forms.add(utf8("[" + JSON.strip().replace('\n', ',') + "]"));
+    forms.add(utf8("[\r\n " + JSON.strip().replace("\n", "\r\n,") + "\r\n]\r\n[]"));
     forms.add(utf8(JSON.replace("key", "Key").replace("value", "VALUE")));
     forms.add(utf8(JSON.replaceAll(":(\\d+)000,", ":$1,")));
     forms.add(utf8(JSON.replaceAll(":(\\d+),", ":\"$1\",\"partition\":null,\"headers\":null,")));
@@ -80,8 +83,7 @@ class InputLinesTest {
   @ParameterizedTest
   @MethodSource("objects")
   void jsonHoldsTheSameRecordsHoweverItWasSaved(byte[] input) {
-    assertThat(records(new JsonLines(new EventOptions(), new EncodingOptions()), input))
-        .isEqualTo(expected());
+    assertThat(records(jsonRecords(), input)).isEqualTo(expected());
   }
 
   private static List<ProducerRecord> expected() {
@@ -121,7 +123,7 @@ class InputLinesTest {
   void aTimeOfATopicsRecordIsCopiedAsItIs() {
     byte[] copied = utf8("{\"offset\":0,\"timestamp\":1000000000,\"value\":\"\"}\n");
 
-    assertThat(records(new JsonLines(new EventOptions(), new EncodingOptions()), copied))
+    assertThat(records(jsonRecords(), copied))
         .extracting(ProducerRecord::timestampMs)
         .containsExactly(1_000_000_000L);
   }
@@ -223,13 +225,35 @@ class InputLinesTest {
   }
 
   @Test
-  void aListIsToldHowToBecomeLines() {
-    assertThatThrownBy(
-            () ->
-                records(
-                    new JsonLines(new EventOptions(), new EncodingOptions()),
-                    utf8("[\n{\"value\": 1}\n]\n")))
-        .hasMessageContaining("line 1: is not a JSON object; 'jq -c .[]' converts a list to lines");
+  void anArrayMayBeLongerThanARecord() {
+    String object = "{\"a\":[\"]}\\\\\",{\"b\":\"\\\"}\"}]}";
+    byte[] input = utf8("[" + (object + ",").repeat(9_999) + object + "]");
+
+    assertThat(records(new JsonLines(new EventOptions(), new EncodingOptions()), input))
+        .hasSize(10_000)
+        .allMatch(record -> text(record).equals(object));
+  }
+
+  static List<List<String>> jsonCauses() {
+    return List.of(
+        List.of("[\r{\"value\":1},\r\n2]", "line 3: an element of the JSON array is not"),
+        List.of("[{\"value\":1}\n{\"value\":1}]", "line 2: the JSON array lacks a comma"),
+        List.of("[{\"value\":1}", "line 1: the input ends before its JSON array"),
+        List.of("{\"value\":1}\r\r{\"value\":", "line 3: is not valid JSON"),
+        List.of("{\"value\":1,\"Value\":2}", "line 1: has the field value twice"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("jsonCauses")
+  void brokenJsonIsRefusedWithItsLine(List<String> inputAndCause) {
+    assertThatThrownBy(() -> records(jsonRecords(), utf8(inputAndCause.getFirst())))
+        .hasMessageStartingWith(inputAndCause.getLast());
+  }
+
+  private static LineReader jsonRecords() {
+    var options = new EventOptions();
+    options.asRecord = true;
+    return new JsonLines(options, new EncodingOptions());
   }
 
   static List<String> sheets() {

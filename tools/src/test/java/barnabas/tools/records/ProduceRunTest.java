@@ -51,7 +51,9 @@ class ProduceRunTest {
             new PrintStream(err, true, UTF_8));
     writing = new ProduceRun(loop, ProducerSettings.of(settings), terminal);
     writing.send(LINE);
-    broker.run("consume", "t", "--follow", "--count", "1").done();
+    broker
+        .run("consume", "t", "--follow", "--count", "1", "--isolation-level", "read_uncommitted")
+        .done();
   }
 
   @AfterEach

@@ -61,6 +61,7 @@ class RecordsTest {
 
     assertThat(ran.out()).isEqualTo("after\n");
     assertThat(ran.err()).contains("skipped offset 0 of huge");
+    assertThat(ran.code()).isOne();
   }
 
   @Test
@@ -174,6 +175,8 @@ class RecordsTest {
             "produce",
             "loose",
             "--json",
+            "--as-record",
+            "--allow-expired",
             "-k",
             "usual")
         .done();
@@ -189,7 +192,7 @@ class RecordsTest {
       delimiter = '|',
       textBlock =
           """
-          [1]                    | line 1: is not a JSON object
+          1                      | line 1: is not a JSON object
           {"value":"a"} x        | line 1: is not valid JSON at character 15: more than one value
           {"value":"a            | line 1: is not valid JSON at character 12: Unexpected end-of-input: was expecting closing quote
           {"partition":-1}       | line 1: '-1' is not a partition
@@ -199,7 +202,7 @@ class RecordsTest {
           {"key":{"base64":"?"}} | line 1: '?' is not base64
           """)
   void aLineThatIsNoRecordIsNamed(String line, String refusal) {
-    assertThat(broker.input(line + "\n", "produce", "nothing", "--json").refused())
+    assertThat(broker.input(line + "\n", "produce", "nothing", "--json", "--as-record").refused())
         .contains(refusal);
   }
 
@@ -231,20 +234,15 @@ class RecordsTest {
     assertThat(broker.run("consume", "begin", "--from", "1970-01-01T00:16:45Z").done())
         .containsExactly("r5", "r6", "r7", "r8", "r9");
     assertThat(broker.run("consume", "begin", "--from", "10m").done()).isEmpty();
-    assertThat(broker.run("consume", "begin", "--from", "99").done()).isEmpty();
+    assertThat(broker.run("consume", "begin", "--from", "10").done()).isEmpty();
     assertThat(broker.run("consume", "begin", "--from", "latest").done()).isEmpty();
     assertThat(broker.run("consume", "begin", "-n", "2").done()).containsExactly("r0", "r1");
     assertThat(broker.run("consume", "begin", "-p", "1").done()).isEmpty();
     assertThat(broker.run("consume", "begin", "-p", "0,1", "-n", "1").done()).hasSize(1);
     assertThat(broker.run("consume", "begin", "--until", "1970-01-01T00:16:43Z").done())
         .containsExactly("r0", "r1", "r2");
-    assertThat(broker.run("consume", "begin", "--from", "1003000", "--until", "1005000").done())
-        .as("both plain numbers: an offset, and a time")
-        .isEmpty();
     assertThat(
-            broker
-                .run("consume", "begin", "--from", "1970-01-01T00:16:43Z", "--until", "1005000")
-                .done())
+            broker.run("consume", "begin", "--from", "1970-01-01T00:16:43Z", "--until", "5").done())
         .containsExactly("r3", "r4");
   }
 

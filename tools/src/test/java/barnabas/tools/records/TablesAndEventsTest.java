@@ -263,13 +263,15 @@ class TablesAndEventsTest {
   void anEventBehindRecordsIsRefusedWithTheRemedy() {
     broker.run("topics", "create", topic).done();
 
-    assertThat(produce("{\"value\":1}\n{\"value\":2,\"unit\":\"m\"}\n", "--json").refused())
+    assertThat(
+            produce("{\"key\":1,\"value\":1}\n{\"value\":2,\"unit\":\"m\"}\n", "--json").refused())
         .contains("line 2: 'unit' is not one of partition, timestamp", "--as-value");
   }
 
   @Test
-  void recordsThatRetentionWillDeleteCauseAWarning() {
-    assertThat(produceOld("retention.ms=604800000")).contains("retention will soon delete");
+  void recordsThatRetentionWillDeleteAreRefused() {
+    assertThat(produceOld("retention.ms=604800000"))
+        .contains("retention would delete", "(0 records");
     assertThat(produceOld("retention.ms=2592000000")).doesNotContain("retention");
     assertThat(produceOld("retention.ms=-1")).doesNotContain("retention");
     assertThat(produceOld("cleanup.policy=compact")).doesNotContain("retention");
@@ -287,8 +289,7 @@ class TablesAndEventsTest {
             "--csv",
             "--key-field=id",
             "--timestamp-field=at");
-    result.done();
-    return result.err();
+    return result.code() == 0 ? result.err() : result.refused();
   }
 
   @Test

@@ -92,8 +92,9 @@ class EncodedRecordsTest {
         .input(
             Json.of(Map.of("headers", headers, "value", ORDER)),
             "produce",
-            "dlq.packers",
+            "packers.dlq",
             "--json",
+            "--as-record",
             "--value-schema-id=1")
         .done();
 
@@ -181,7 +182,7 @@ class EncodedRecordsTest {
     String line =
         "{'headers':{'__value_schema_id':%s},'value':'\\u0002\\u0002a'}".formatted(base64(header));
 
-    broker.input(json(line), "produce", "guid", "--json").done();
+    broker.input(json(line), "produce", "guid", "--json", "--as-record").done();
 
     assertThat(broker.run("consume", "guid", "--decode").done()).containsExactly(ORDER);
     assertThat(broker.run("schemas", "show", "--id", guid.toString()).out()).contains("note");
@@ -194,7 +195,7 @@ class EncodedRecordsTest {
             .mapToObj(i -> ByteBuffer.allocate(5).put((byte) 0).putInt(1_000 + i))
             .map(value -> json("{'value':%s}\n".formatted(base64(value))))
             .collect(Collectors.joining());
-    broker.input(others, "produce", "binary", "--json").done();
+    broker.input(others, "produce", "binary", "--json", "--as-record").done();
     broker.input("\0\n\0\0\0\0\0\0\0\7\n\0\0\0\0\1\2\n", "produce", "binary").done();
     String raw = broker.run("consume", "binary").out();
     broker.input(ORDER, "produce", "binary", "--value-schema-id", "1").done();

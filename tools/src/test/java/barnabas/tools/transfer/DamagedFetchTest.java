@@ -42,7 +42,10 @@ class DamagedFetchTest {
             .collect(Collectors.joining(","));
     for (String value : List.of("intact", "payment")) {
       String letter = "{'key':'k','value':'%s','headers':{%s}}".formatted(value, headers);
-      source.broker.input(letter.replace('\'', '"'), "produce", "dlq.workers", "--json").done();
+      source
+          .broker
+          .input(letter.replace('\'', '"'), "produce", "workers.dlq", "--json", "--as-record")
+          .done();
     }
     source.damagedText = "payment";
   }
@@ -68,7 +71,7 @@ class DamagedFetchTest {
 
   private static void assertFindsDamage(CommandResult result) {
     assertThat(result.code()).as(result.out() + result.err()).isEqualTo(1);
-    assertThat(result.err()).contains("the batch at offset 1", "dlq.workers", "checksum");
+    assertThat(result.err()).contains("the batch at offset 1", "workers.dlq", "checksum");
   }
 
   private static CommandResult run(String command) {

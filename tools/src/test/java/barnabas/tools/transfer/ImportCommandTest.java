@@ -44,7 +44,7 @@ class ImportCommandTest extends TwoClusters {
     finish().done();
 
     assertThat(copy("--verify").done())
-        .containsExactly("compared 4 records in 3 partitions, and 2 groups: 0 differences");
+        .containsExactly("compared 4 records in 4 partitions, and 2 groups: 0 differences");
     assertSameRecords("orders");
     assertThat(records(target, "gaps", "%p %o %s")).containsExactly("0 7 1");
     assertSame("acls list", "quotas describe", "configs describe --group workers");

@@ -94,7 +94,7 @@ final class HealthTest {
       cli.run("sql", "TERMINATE ALL;");
       List.of("typed", "malformed").forEach(topic -> cli.run("tables delete " + topic));
       cli.run("configs delete --topic held retention.holds");
-      cli.run("backup " + folder.resolve("backups"));
+      cli.run("backup --unencrypted " + folder.resolve("backups"));
       expectEverywhere(Map.of("certificate_expiring", "its validity ends"));
     }
   }

@@ -37,7 +37,7 @@ final class TableCommandsTest {
           "three rows",
           180,
           () -> cli.json("tables list").findValuesAsText("rows").equals(List.of("3")));
-      cli.run("topics trim t --to-offset 1 --execute");
+      cli.run("topics trim t --to-offset 1 --execute --force");
       var refused = cli.attempt("tables rewrite t --infer");
       cli.run("tables rewrite t --infer --drop-rows");
 

@@ -138,6 +138,7 @@ final class Packages {
           "barnabas.admin.cluster",
           "barnabas.admin.offsets",
           "barnabas.admin.records",
+          "barnabas.admin.deletion",
           "barnabas.admin.queues",
           "barnabas.admin.security",
           "barnabas.connect",

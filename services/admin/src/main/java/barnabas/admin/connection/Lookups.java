@@ -1,6 +1,7 @@
 package barnabas.admin.connection;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.client.Admin;
 import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
@@ -83,6 +84,16 @@ public final class Lookups {
       times.put(new TopicPartition(topic.name(), one.index()), time);
     }
     return admin.ask((one, reply) -> one.listOffsets(times, reply));
+  }
+
+  /// The last stable offset of each partition: where its first open transaction begins, or its end.
+  public static SortedMap<TopicPartition, Long> stableOffsets(
+      BlockingAdmin admin, Topology.Topic topic) {
+    var latest = new TreeMap<TopicPartition, Long>();
+    for (Topology.Partition one : topic.partitions()) {
+      latest.put(new TopicPartition(topic.name(), one.index()), Admin.LATEST);
+    }
+    return admin.ask((one, reply) -> one.listStableOffsets(latest, reply));
   }
 
   /// A group's committed offsets.

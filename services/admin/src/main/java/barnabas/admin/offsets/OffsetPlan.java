@@ -2,6 +2,7 @@ package barnabas.admin.offsets;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.CommittedOffset;
@@ -11,6 +12,7 @@ import barnabas.client.Topology;
 import barnabas.wire.AlterShareGroupOffsetsResponse;
 import barnabas.world.Invariant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,6 +56,9 @@ public record OffsetPlan(List<OffsetMove> moves) {
       Map<TopicPartition, Long> present) {
     Map<TopicPartition, Long> starts = Lookups.offsets(admin, topic, Admin.EARLIEST);
     Map<TopicPartition, Long> ends = Lookups.offsets(admin, topic, Admin.LATEST);
+    if (target instanceof OffsetTarget.Offset(long offset) && !target.equals(OffsetTarget.LATEST)) {
+      requireOffset(offset, ends.values());
+    }
     Map<TopicPartition, Long> byTime =
         target instanceof OffsetTarget.Time(long ms) ? Lookups.offsets(admin, topic, ms) : Map.of();
     List<OffsetMove> moves = new ArrayList<>();
@@ -75,6 +80,17 @@ public record OffsetPlan(List<OffsetMove> moves) {
           }
         });
     return new OffsetPlan(moves);
+  }
+
+  /// Other offsets are clamped to the log, but a clamped time would skip or delete all records.
+  private static void requireOffset(long offset, Collection<Long> ends) {
+    if (offset < 0) {
+      throw ToolFailure.usage(offset + " is not an offset; choose the earliest or the latest one");
+    } else if (Times.isTime(offset) && ends.stream().allMatch(end -> end < offset)) {
+      throw ToolFailure.usage(
+          "the offset %d is beyond the end, and seems to be a time; give it as a time (--to-time)"
+              .formatted(offset));
+    }
   }
 
   /// One plan for several topics.

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.deletion.TopicReaders;
+import barnabas.admin.records.TopicScan;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.admin.text.Utf8;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -134,16 +137,47 @@ public final class DeadLetters {
   ///
   /// @param sender null to only count them
   public Resent resend(DeadLetterFilter filter, @Nullable Sender sender) {
-    var run =
-        new Run(sender, filter.topic() instanceof String named ? Set.of(named) : topicsOfQueue());
+    var run = new Run(sender, targetsOf(filter));
     scan(
         filter,
         () -> true,
-        (letter, record) ->
-            (filter.readsContent() && !filter.matches(DeadLetter.Content.of(record, decoder)))
-                || run.add(letter, record));
+        (letter, record) -> !hasMatchingContent(filter, record) || run.add(letter, record));
     run.flush();
     return new Resent(run.sent, run.lost, run.foreign, run.refused, run.refusal);
+  }
+
+  /// A line for each topic in which other groups or services would get the matching letters too.
+  public List<String> otherReaders(DeadLetterFilter filter) {
+    Set<String> targets = targetsOf(filter);
+    Set<String> topics = new TreeSet<>();
+    scan(
+        filter,
+        () -> topics.size() < targets.size(),
+        (letter, record) -> {
+          if (targets.contains(letter.topic()) && hasMatchingContent(filter, record)) {
+            topics.add(letter.topic());
+          }
+          return true;
+        });
+    List<String> lines = new ArrayList<>();
+    for (String name : topics) {
+      if (Lookups.topic(admin, name) instanceof Topology.Topic origin) {
+        Set<String> readers = new TopicReaders(admin, origin).otherThan(group);
+        if (!readers.isEmpty()) {
+          lines.add(
+              "%s would get the records of %s twice".formatted(String.join(", ", readers), name));
+        }
+      }
+    }
+    return lines;
+  }
+
+  private Set<String> targetsOf(DeadLetterFilter filter) {
+    return filter.topic() instanceof String named ? Set.of(named) : topicsOfQueue();
+  }
+
+  private boolean hasMatchingContent(DeadLetterFilter filter, Record record) {
+    return !filter.readsContent() || filter.matches(DeadLetter.Content.of(record, decoder));
   }
 
   /// A topic that was copied before level 6 has no former ids. The time then tells its letters from

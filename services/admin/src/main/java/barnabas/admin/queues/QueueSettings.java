@@ -8,6 +8,7 @@ import barnabas.admin.text.Counts;
 import barnabas.admin.text.Durations;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
+import barnabas.client.QueueSetup;
 import barnabas.metadata.config.ShareConfigs;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
@@ -34,7 +35,7 @@ public record QueueSettings(
   public static final String START = "share.auto.offset.reset";
   public static final String LOCK = "share.record.lock.duration.ms";
   public static final String ORDERED = "share.key.ordering.enable";
-  public static final String DEAD_LETTERS = "errors.deadletterqueue.topic.name";
+  public static final String DEAD_LETTERS = QueueSetup.DEAD_LETTERS;
 
   private static final int GROUPS_PER_REQUEST = 500;
 
@@ -62,6 +63,20 @@ public record QueueSettings(
       }
       return null;
     }
+  }
+
+  /// Whether a queue delivers only committed records, or the user may not learn that.
+  public static boolean mayReadCommitted(BlockingAdmin admin, String group) {
+    DescribeConfigsResult described =
+        admin.askUnless(
+            List.of(ErrorCode.GROUP_AUTHORIZATION_FAILED),
+            DescribeConfigsResult.DEFAULT,
+            (one, reply) -> one.configs().describe(ConfigAdmin.Resource.group(group), reply));
+    return described.configs().stream()
+        .noneMatch(
+            each ->
+                each.name().equals(QueueSetup.ISOLATION)
+                    && "read_uncommitted".equals(each.value()));
   }
 
   /// The queue configs that are set, for those of these groups that have any and may be described.

@@ -122,10 +122,28 @@ public final class Times {
     return sumMs;
   }
 
-  /// A timestamp for ListOffsets. Clamped to 0, since negative values have special meanings there,
-  /// such as -1 for the log end.
+  /// A time that names a position in a log. Clamped to 0, since negative values have special
+  /// meanings in ListOffsets, such as -1 for the log end.
+  ///
+  /// @throws ToolFailure for a small number, which is an offset or lacks its unit
   public static long toSearchFor(String what, String text, long nowMs) {
-    return Math.max(0, milliseconds(what, text, nowMs));
+    return toSearchFor(what, text, nowMs, ZoneOffset.UTC);
+  }
+
+  /// @param zone for a time that names none
+  public static long toSearchFor(String what, String text, long nowMs, ZoneId zone) {
+    String plain = text.strip();
+    if (plain.matches("0*[1-9]\\d{0,7}") && !isTime(Long.parseLong(plain))) {
+      throw ToolFailure.usage(
+          "%s'%s' is not a time, but an offset or a duration without its unit: %s"
+              .formatted(what, text, FORMS));
+    }
+    return Math.max(0, milliseconds(what, text, nowMs, zone));
+  }
+
+  /// Whether a number can be meant as a time: a date such as 20010110, or a Unix time after 1972.
+  public static boolean isTime(long number) {
+    return number >= 100_000_000 || DATE_IN_DIGITS.matcher(Long.toString(number)).matches();
   }
 
   /// Converts to milliseconds, inferring the unit from the number of digits: seconds from March

@@ -94,9 +94,9 @@ record Replays(SoakCluster cluster, Source source, Report report) {
     replay(Source.TIERED, end);
     cluster.deleteTopics("restored-");
     if (turnovers.count(Turnovers.Kind.BACKUPS) % 2 == 0) {
-      cluster.run(tool, "backup", destination, "-b", broker, "--full");
+      cluster.run(tool, "backup", destination, "-b", broker, "--unencrypted", "--full");
     } else {
-      cluster.run(tool, "backup", destination, "-b", broker);
+      cluster.run(tool, "backup", destination, "-b", broker, "--unencrypted");
     }
     cluster.run(tool, "backup", "prune", destination, "--keep", "2", "--execute");
     String prefix = restore(tool, destination, broker);
@@ -118,6 +118,7 @@ record Replays(SoakCluster cluster, Source source, Report report) {
         cluster.run(
             tool,
             "restore",
+            "--allow-expired",
             destination,
             "-b",
             broker,

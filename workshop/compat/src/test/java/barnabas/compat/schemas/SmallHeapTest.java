@@ -77,7 +77,7 @@ class SmallHeapTest {
     byte[] value = ByteBuffer.allocate(5 + json.length).put((byte) 0).putInt(id).put(json).array();
     String line = "{\"value\":{\"base64\":\"" + Base64.getEncoder().encodeToString(value) + "\"}}";
 
-    assertThat(cli.feed(line, "produce t --json").output()).contains("exceeds a limit");
+    assertThat(cli.feed(line, "produce t --json --as-record").output()).contains("exceeds a limit");
   }
 
   @Test

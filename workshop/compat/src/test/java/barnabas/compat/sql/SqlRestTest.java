@@ -91,10 +91,10 @@ class SqlRestTest {
         {"key":"","value":{"base64":"/wA="}}
         """;
     inProcess("{\"n\":1}", "produce varied -p 0 --value-schema " + schema);
-    inProcess(records, "produce varied -p 0 --json");
+    inProcess(records, "produce varied -p 0 --json --as-record");
     inProcess("", "queues set q --dead-letters --from earliest");
     inProcess("", "consume varied --queue q --reject -n 5");
-    inProcess("", "consume dlq.q --from beginning --follow -n 5");
+    inProcess("", "consume q.dlq --from beginning --follow -n 5");
     String[] values = {"{\"n\":1}", "{\"n\":2}", "{\"n\":3}"};
 
     String export = fromConsole("topics/varied/records/export/decoded");

@@ -1,8 +1,7 @@
-package barnabas.admin.queues;
+package barnabas.admin.records;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
-import barnabas.admin.records.PartitionCursor;
 import barnabas.client.Admin;
 import barnabas.client.FetchBuffer;
 import barnabas.client.TopicPartition;
@@ -14,21 +13,30 @@ import barnabas.world.HeapBudget;
 import java.util.SortedMap;
 
 /// Reads a topic's committed records up to its present end, one partition after another.
-record TopicScan(BlockingAdmin admin) {
-  private static final int FETCH_BYTES = 1 << 20;
+public record TopicScan(BlockingAdmin admin) {
+  static final int FETCH_BYTES = 1 << 20;
 
   /// The limit on a record's size. It depends on the heap, because in the console a scan shares the
   /// broker's heap.
-  private static final int RECORD_BYTES_MAX = Math.clamp(ProcessHeap.BYTES / 16, 8 << 20, 16 << 20);
+  static final int RECORD_BYTES_MAX = Math.clamp(ProcessHeap.BYTES / 16, 8 << 20, 16 << 20);
 
   /// Receives records, which are valid until it returns.
-  interface Visitor {
+  public interface Visitor {
     /// @return whether to continue
     boolean visit(TopicPartition partition, Record record);
   }
 
-  void all(Topology.Topic topic, Visitor visitor) {
-    SortedMap<TopicPartition, Long> ends = Lookups.offsets(admin, topic, Admin.LATEST);
+  /// @throws ToolFailure at an open transaction
+  public void all(Topology.Topic topic, Visitor visitor) {
+    until(topic, Lookups.offsets(admin, topic, Admin.LATEST), visitor);
+  }
+
+  /// Ends each partition before its first open transaction.
+  public void stable(Topology.Topic topic, Visitor visitor) {
+    until(topic, Lookups.stableOffsets(admin, topic), visitor);
+  }
+
+  private void until(Topology.Topic topic, SortedMap<TopicPartition, Long> ends, Visitor visitor) {
     for (var start : Lookups.offsets(admin, topic, Admin.EARLIEST).entrySet()) {
       if (!range(
           start.getKey(),
@@ -43,7 +51,7 @@ record TopicScan(BlockingAdmin admin) {
 
   /// @param leaderEpochMax later batches are skipped
   /// @return false if the visitor has stopped it
-  boolean range(
+  public boolean range(
       TopicPartition partition, long from, long until, long leaderEpochMax, Visitor visitor) {
     var buffer = new FetchBuffer(ProcessHeap.bytes(HeapBudget.Share.LARGE_BATCH));
     var cursor =

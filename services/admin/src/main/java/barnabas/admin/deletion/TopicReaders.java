@@ -1,0 +1,197 @@
+package barnabas.admin.deletion;
+
+import static java.util.Objects.requireNonNullElse;
+
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.offsets.GroupDescription;
+import barnabas.admin.offsets.OffsetPlan;
+import barnabas.admin.records.Retention;
+import barnabas.admin.records.TopicScan;
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.Admin;
+import barnabas.client.GroupAdmin;
+import barnabas.client.ShareAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.metadata.config.InternalTopic;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.ListGroupsResponse;
+import barnabas.wire.SqlNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Names the services, holds and queues that need a topic's records, as far as the user may see
+/// them. Owned by one command or request.
+public final class TopicReaders {
+
+  private final BlockingAdmin admin;
+  private final Topology.Topic topic;
+  private final Retention retention;
+  private final List<ListGroupsResponse.ListedGroup> groups;
+
+  public TopicReaders(BlockingAdmin admin, Topology.Topic topic) {
+    this.admin = admin;
+    this.topic = topic;
+    this.retention =
+        requireNonNullElse(
+            Retention.ifAllowed(admin, topic.name()), new Retention(topic.name(), Map.of()));
+    this.groups = admin.groups();
+  }
+
+  /// The reasons not to delete the topic; empty if there are none.
+  public List<String> againstDeletion() {
+    List<String> reasons = new ArrayList<>(ofOwner());
+    new ServiceReaders(admin, retention)
+        .all()
+        .forEach(reader -> reasons.add("%s is used by %s".formatted(topic.name(), reader.name())));
+    Map<String, String> waiting = holdsAndQueues();
+    if (!waiting.isEmpty()) {
+      if (!Lookups.online(topic).equals(topic)) {
+        reasons.add(
+            "%s has offline partitions, whose records may be needed by %s"
+                .formatted(topic.name(), String.join(", ", waiting.values())));
+      } else {
+        reasons.addAll(unread(waiting, Lookups.offsets(admin, topic, Admin.LATEST)));
+      }
+    }
+    return reasons;
+  }
+
+  /// The reasons not to execute a trim; empty if there are none.
+  public List<String> againstTrim(OffsetPlan plan) {
+    Map<TopicPartition, Long> starts = new TreeMap<>();
+    plan.changes()
+        .moves()
+        .forEach(
+            move -> starts.put(new TopicPartition(move.topic(), move.partition()), move.after()));
+    if (starts.isEmpty()) {
+      return List.of();
+    }
+    Map<String, String> waiting = holdsAndQueues();
+    for (ServiceReaders.Reader reader : new ServiceReaders(admin, retention).all()) {
+      // A query also names the topic that it writes, but has no offsets there.
+      if (reader.group() instanceof String group
+          && (!group.startsWith(SqlNames.GROUP_PREFIX) || !offsets(group).isEmpty())) {
+        waiting.put(group, reader.name());
+      }
+    }
+    return Stream.concat(ofOwner().stream(), unread(waiting, starts).stream()).toList();
+  }
+
+  /// The groups and services, other than this group, that would get a new record.
+  public SortedSet<String> otherThan(String group) {
+    SortedSet<String> readers = new TreeSet<>();
+    new ServiceReaders(admin, retention).all().forEach(reader -> readers.add(reader.name()));
+    Stream.concat(
+            retention.holds().stream(),
+            groups.stream()
+                .filter(each -> !offsets(each.groupId()).isEmpty() || hasMemberHere(each))
+                .map(ListGroupsResponse.ListedGroup::groupId))
+        .filter(id -> !id.equals(group) && !InternalTopic.isOfService(id))
+        .forEach(id -> readers.add("the group " + id));
+    return readers;
+  }
+
+  /// The queues that have read the topic.
+  List<String> queues() {
+    return groups.stream()
+        .filter(Lookups::isQueue)
+        .map(ListGroupsResponse.ListedGroup::groupId)
+        .filter(id -> !offsets(id).isEmpty())
+        .toList();
+  }
+
+  /// Where a group or a queue continues in the topic's partitions.
+  Map<TopicPartition, Long> offsets(String group) {
+    boolean isQueue =
+        groups.stream().anyMatch(each -> each.groupId().equals(group) && Lookups.isQueue(each));
+    try {
+      SortedMap<TopicPartition, Long> offsets =
+          isQueue
+              ? admin.ask((one, reply) -> new ShareAdmin(one).offsets(group, reply))
+              : Lookups.committedOffsets(admin, group);
+      offsets.keySet().removeIf(partition -> !partition.topic().equals(topic.name()));
+      return offsets;
+    } catch (ToolFailure failure) {
+      if (failure.code() != ErrorCode.GROUP_AUTHORIZATION_FAILED
+          && failure.code() != ErrorCode.GROUP_ID_NOT_FOUND) {
+        throw failure;
+      }
+      return Map.of();
+    }
+  }
+
+  private boolean hasMemberHere(ListGroupsResponse.ListedGroup group) {
+    return !Lookups.isQueue(group)
+        && GroupAdmin.hasMembers(group)
+        && GroupDescription.of(admin, group.groupId()).members().stream()
+            .flatMap(member -> member.parts().stream())
+            .anyMatch(partition -> partition.topic().equals(topic.name()));
+  }
+
+  private List<String> ofOwner() {
+    String name = topic.name();
+    String owner;
+    if (name.equals(InternalTopic.SCHEMAS)) {
+      owner = "the schema registry";
+    } else if (InternalTopic.named(name) != null) {
+      owner = "the brokers";
+    } else if (InternalTopic.isOfService(name)) {
+      owner =
+          name.startsWith(SqlNames.CATALOG)
+              ? "SQL"
+              : name.startsWith("_") ? "Iceberg tables or a standby" : "Connect";
+    } else {
+      return List.of();
+    }
+    return List.of("%s has the state of %s".formatted(name, owner));
+  }
+
+  /// Their descriptions, by group id.
+  private Map<String, String> holdsAndQueues() {
+    Map<String, String> waiting = new TreeMap<>();
+    queues().forEach(queue -> waiting.put(queue, "the queue " + queue));
+    retention.holds().forEach(group -> waiting.put(group, "the hold " + group));
+    return waiting;
+  }
+
+  private List<String> unread(Map<String, String> waiting, Map<TopicPartition, Long> ends) {
+    List<String> reasons = new ArrayList<>();
+    Map<TopicPartition, Long> starts = Lookups.offsets(admin, topic, Admin.EARLIEST);
+    waiting.forEach(
+        (group, name) -> {
+          Map<TopicPartition, Long> offsets = offsets(group);
+          long count = 0;
+          for (var end : ends.entrySet()) {
+            TopicPartition partition = end.getKey();
+            long from =
+                Math.max(starts.getOrDefault(partition, 0L), offsets.getOrDefault(partition, 0L));
+            count += hasRecord(partition, from, end.getValue()) ? end.getValue() - from : 0;
+          }
+          if (count > 0) {
+            reasons.add(
+                "%s has not finished up to %s of %s"
+                    .formatted(name, Counts.of(count, "record"), topic.name()));
+          }
+        });
+    return reasons;
+  }
+
+  /// Markers and aborted transactions are no unread records. A range that can't be read may have
+  /// some.
+  private boolean hasRecord(TopicPartition partition, long from, long until) {
+    try {
+      return !new TopicScan(admin).range(partition, from, until, Long.MAX_VALUE, (_, _) -> false);
+    } catch (ToolFailure _) {
+      return true;
+    }
+  }
+}

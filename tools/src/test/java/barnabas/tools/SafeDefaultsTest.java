@@ -1,0 +1,351 @@
+package barnabas.tools;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.application.Cluster;
+import barnabas.application.Producer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// With default options, a command neither loses nor falsifies records, or it refuses.
+@Tag("slow")
+class SafeDefaultsTest {
+
+  @TempDir static Path folder;
+  @AutoClose private static Broker broker;
+  @AutoClose private static Cluster cluster;
+
+  @BeforeAll
+  static void start() throws Exception {
+    broker =
+        new Broker(
+            folder.resolve("data"),
+            Map.of(
+                "num.partitions", "1",
+                "offsets.topic.num.partitions", "1",
+                "group.initial.rebalance.delay.ms", "0"));
+    cluster = Cluster.at(broker.address);
+  }
+
+  @Test
+  void everyReaderLeavesOutAbortedRecordsAndTellsOfAnOpenTransaction() {
+    try (Producer producer = cluster.producer(Map.of("transactional.id", "payer"))) {
+      run("topics create pay").done();
+      producer.begin().join();
+      producer.send("pay", "aborted").join();
+      producer.abort().join();
+      input("paid\n", "produce pay").done();
+      producer.begin().join();
+      producer.send("pay", "open").join();
+
+      for (String command :
+          List.of("consume pay", "consume pay --group payers", "consume pay --queue pay-queue")) {
+        CommandResult read = run(command);
+        assertThat(read.done()).containsExactly("paid");
+        assertThat(read.err()).contains("stops before open transactions in [pay-0]");
+      }
+      assertThat(run("consume pay --isolation-level read_uncommitted").done()).hasSize(3);
+      try (var consumer = cluster.consumer(Map.of("group.id", "java-payers"))) {
+        consumer.subscribe("pay");
+        assertThat(consumer.poll(Duration.ofMinutes(1)))
+            .extracting(each -> each.text())
+            .containsExactly("paid");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"topic":"billing","value":"refund"}                  | --json
+          {"timestamp":1,"value":2}                             | --json
+          {"key":"a"}                                           | --json
+          {"key":"a","value":1,"offset":7}                      | --json
+          {"key":"a","value":1}/{"key":"a","value":1,"topic":2} | --json
+          timestamp,value/2026-01-01,5                          | --csv
+          key,partition,value/a,0,5                             | --csv
+          """)
+  void fieldsThatMayBeDataOrPartsOfARecordAreRefused(String lines, String format) {
+    run("topics create ambiguous --if-not-exists").done();
+
+    assertThat(input(lines.replace('/', '\n') + "\n", "produce ambiguous " + format).refused())
+        .contains("is ambiguous", "--as-value");
+  }
+
+  @Test
+  void aCopyKeepsEveryPartOfItsRecords() {
+    String records =
+        """
+        {"key":{"base64":"/wA="},"value":null,"headers":[{"name":"h","value":null}],"timestamp":"1h"}
+        {"value":{"base64":"gA=="}}
+        {"key":"","value":"{\\"base64\\":\\"AA==\\"}"}
+        """;
+    input(records, "produce original --json --as-record").done();
+    String exported = run("consume original --json").out();
+
+    input(exported, "produce copy --json").done();
+
+    assertThat(run("consume copy --json").out())
+        .hasLineCount(3)
+        .isEqualTo(exported.replace("original", "copy"));
+  }
+
+  @Test
+  void aTransactionCommitsOnlyInputThatIsKnownToBeWhole() throws IOException {
+    run("topics create whole").done();
+    String produce = "produce whole --transactional-id whole";
+    Path file = Files.writeString(folder.resolve("whole.txt"), "file\n");
+
+    assertThat(input("a\n", produce).misused()).contains("--expect-records", "--file");
+    assertThat(input("a\n", produce + " --expect-records 2").refused()).contains("has 1 record");
+    assertThat(input("a\nb", produce + " --commit-at-eof").refused()).contains("no line end");
+    assertThat(input("[{\"a\":1},", produce + " --commit-at-eof --json").refused())
+        .contains("ends before its JSON array", "nothing is committed");
+    input("counted\n", produce + " --expect-records 1").done();
+    run(produce + " --file " + file).done();
+
+    assertThat(run("consume whole --follow -n 2").done()).containsExactly("counted", "file");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void anUpdateOrATombstoneReachesEveryPartitionThatHasItsKey(int seed) {
+    var random = new Random(seed);
+    String topic = "keys" + seed;
+    run("topics create " + topic + " --partitions 3 --config cleanup.policy=compact").done();
+    var scattered = new StringBuilder();
+    var changes = new StringBuilder();
+    var expected = new TreeMap<String, Set<String>>();
+    for (int key = 0; key < 30; key++) {
+      for (int i = random.nextInt(4); i > 0; i--) {
+        String value = random.nextInt(4) == 0 ? "NULL" : "old";
+        scattered.append("%d\tk%d\t%s\n".formatted(random.nextInt(3), key, value));
+      }
+      boolean stays = random.nextBoolean();
+      changes.append("k%d:%s\n".formatted(key, stays ? "new" : "NULL"));
+      if (stays) {
+        expected.put("k" + key, Set.of("new"));
+      }
+    }
+    input(scattered.toString(), "produce " + topic + " --fields partition,key,value --null NULL")
+        .done();
+    run("topics alter " + topic + " --partitions " + (4 + seed)).done();
+
+    input(changes.toString(), "produce " + topic + " -K : --null NULL").done();
+
+    var latest = new TreeMap<String, String[]>();
+    for (String line : run("consume " + topic + " --format %p,%k,%s\\n").done()) {
+      String[] parts = line.split(",", -1);
+      latest.put(parts[0] + parts[1], parts);
+    }
+    var values = new TreeMap<String, Set<String>>();
+    latest.values().stream()
+        .filter(parts -> parts[2].matches("old|new"))
+        .forEach(parts -> values.computeIfAbsent(parts[1], _ -> new TreeSet<>()).add(parts[2]));
+    assertThat(values).isEqualTo(expected);
+  }
+
+  @Test
+  void aBareNumberIsAnOffsetOrIsRefused() {
+    input("x\n".repeat(300), "produce range").done();
+
+    assertThat(run("consume range -p 0 --from 100 --until 200 --format %o\\n").done())
+        .hasSize(100)
+        .startsWith("100")
+        .endsWith("199");
+    assertThat(run("consume range --until 999").done()).hasSize(300);
+    assertThat(run("consume range --from 200 --until 100").misused()).contains("before --from");
+    assertThat(run("consume range --from 301").refused()).contains("beyond the end offset 300");
+    assertThat(run("consume range --until 1700000000").refused()).contains("is an offset");
+    assertThat(run("consume range --since 200").misused()).contains("not a time");
+    assertThat(run("topics trim range --to-time 200").misused()).contains("not a time");
+    assertThat(run("topics trim range --to-offset 1700000000000 --execute").misused())
+        .contains("seems to be a time");
+  }
+
+  @Test
+  void aCopyOfOldRecordsIntoANewTopicIsRefused() {
+    assertThat(input("x\n", "produce old --timestamp 8d").refused())
+        .contains("topics create old --config retention.ms=-1", "--allow-expired");
+    assertThat(run("topics list").out()).doesNotContain("old ");
+    input("x\n", "produce old --timestamp 8d --allow-expired").done();
+  }
+
+  @Test
+  void unreadRecordsOfAHoldAreNeitherDeletedNorTrimmed() {
+    run("topics create held --config retention.holds=billing").done();
+    input("x\n".repeat(100), "produce held --transactional-id held --expect-records 100").done();
+    run("consume held --group billing --follow -n 40").done();
+
+    assertThat(run("topics delete held").refused()).contains("the hold billing", "--force");
+    assertThat(run("topics trim held --to-offset 50 --execute").refused()).contains("10 records");
+    run("topics trim held --to-offset 40 --execute").done();
+    run("groups reset billing --topic held --to-offset 100 --execute").done();
+
+    // Only the transaction's marker is left.
+    run("topics delete held").done();
+  }
+
+  @Test
+  void aTopicThatAServiceNeedsIsDeletedOnlyByForce() {
+    run("topics create _barnabas_sql barnabas-connect-configs sales spare").done();
+    String source = "{\"statements\":[\"CREATE STREAM S WITH (KAFKA_TOPIC='sales');\"]}";
+    input("query/Q1 " + source + "\n", "produce _barnabas_sql -K", " ").done();
+    String sinks =
+        """
+        connector-archive {"properties":{"topics.regex":"sal.*"}}
+        connector-removed {"properties":{"topics":"spare, sales"}}
+        connector-removed NULL
+        """;
+    input(sinks, "produce barnabas-connect-configs --null NULL -K", " ").done();
+
+    assertThat(run("topics delete spare sales").refused())
+        .contains("the SQL query Q1", "the connector archive")
+        .doesNotContain("removed");
+    assertThat(run("topics delete _barnabas_sql").refused()).contains("the state of SQL");
+    run("topics delete spare").done();
+    run("topics delete sales _barnabas_sql barnabas-connect-configs --force").done();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a | retention.ms=30d    | topics alter %s --config retention.ms=1d        | retention would delete up to 20 records
+          b | retention.ms=-1     | topics alter %s --delete-config retention.ms    | retention would delete up to 20 records
+          c | retention.ms=-1     | configs set --topic %s retention.bytes=0        | retention would delete up to 25 records
+          d | retention.ms=-1     | topics alter %s --config cleanup.policy=compact | compaction would delete up to 23 records
+          e | cleanup.policy=compact | configs delete --topic %s cleanup.policy     | retention would delete up to 20 records
+          f | retention.holds=g   | topics alter %s --delete-config retention.holds | retention would delete up to 20 records
+          g | retention.holds=g   | topics alter %s --config retention.hold.max.ms=0 | retention would delete up to 20 records
+          """)
+  void aConfigThatDeletesRecordsIsCountedAndNeedsForce(
+      String name, String config, String change, String loss) {
+    String topic = "config-" + name;
+    run("topics create " + topic + " --config " + config).done();
+    input("x\n".repeat(20), "produce " + topic + " -k old --timestamp 10d --allow-expired").done();
+    input("x\n".repeat(5), "produce " + topic + " -k new").done();
+    String command = change.formatted(topic);
+
+    assertThat(run(command + " --dry-run").err()).contains(loss);
+    assertThat(run(command).refused()).contains(loss, "--force");
+    run(command + " --force").done();
+    run("topics delete " + topic + " --force").done();
+  }
+
+  @Test
+  void aLowerHoldLimitCountsTheExpiredTasksOfAQueue() {
+    run("topics create late --config retention.ms=-1").done();
+    input("a\nb\n", "produce late --timestamp 10d").done();
+    run("queues reset late-queue --topic late --to-earliest --execute").done();
+    run("topics alter late --config retention.holds=g").done();
+    run("topics alter late --config retention.ms=7d").done();
+    run("topics alter late --delete-config retention.holds").done();
+
+    assertThat(run("topics alter late --config retention.hold.max.ms=0").refused())
+        .contains("2 records of late");
+    run("topics delete late --force").done();
+  }
+
+  @Test
+  void aSizeLimitNeedsForceOnlyBelowTheTopicsSize() {
+    input(("x".repeat(999) + "\n").repeat(100), "produce sized").done();
+
+    run("topics alter sized --config retention.bytes=1M").done();
+    assertThat(run("topics alter sized --config retention.bytes=50000").refused())
+        .containsPattern("up to 5\\d records");
+  }
+
+  @Test
+  void aBrokersDefaultIsCheckedForTheTopicsThatInheritIt() {
+    run("topics create inheriting").done();
+    run("topics create own --config retention.ms=5d").done();
+    input("x\n", "produce inheriting --timestamp 2d").done();
+    input("x\n", "produce own --timestamp 2d").done();
+
+    for (String brokers : List.of("--all-brokers", "--broker 1")) {
+      assertThat(run("configs set " + brokers + " log.retention.ms=1d").refused())
+          .contains("1 record of inheriting")
+          .doesNotContain("of own");
+    }
+    run("topics alter own --config retention.ms=3d").done();
+  }
+
+  @Test
+  void aNewQueueBeginsWithTheExistingRecordsAndResendsOnlyToItself() {
+    input("task\n", "produce tasks").done();
+    run("queues set told --from latest --dead-letter-topic", "").done();
+
+    assertThat(run("consume tasks --queue air-pay --reject --follow -n 1").done()).hasSize(1);
+    assertThat(run("consume air-pay.dlq --follow -n 1").done()).containsExactly("task");
+    run("consume tasks --group audit").done();
+
+    assertThat(run("queues resend air-pay --all --execute").refused())
+        .contains("the group audit would get the records of tasks twice", "--force");
+    assertThat(run("consume tasks").done()).hasSize(1);
+    run("queues resend air-pay --all --execute --force").done();
+    assertThat(run("topics delete tasks").refused()).contains("the queue air-pay");
+    assertThat(run("consume tasks --queue told").done()).isEmpty();
+    assertThat(run("topics list").out()).doesNotContain("told.dlq");
+  }
+
+  @Test
+  void theJavaClientsNewQueueBeginsWithTheExistingRecordsAndHasDeadLetters() {
+    input("mail\n", "produce mails").done();
+
+    try (var worker = cluster.queueConsumer(Map.of("group.id", "mailers"))) {
+      worker.subscribe("mails");
+      worker.poll(Duration.ofMinutes(1)).getFirst().reject().join();
+    }
+
+    assertThat(run("consume mailers.dlq --follow -n 1").done()).containsExactly("mail");
+  }
+
+  @Test
+  void aTeamWithOnePrefixHasDeadLetters(@TempDir Path own) throws Exception {
+    var settings =
+        Map.of(
+            "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "allow.everyone.if.no.acl.found", "true",
+            "offsets.topic.num.partitions", "1");
+    try (var secured = new Broker(own, settings)) {
+      for (String acl :
+          List.of("ANONYMOUS --topic-prefix air-", "other --topic *", "other --cluster")) {
+        secured.run(("acls add --operation all --user " + acl).split(" ")).done();
+      }
+
+      assertThat(secured.run("queues", "set", "air-pay").done()).contains("created air-pay.dlq");
+      assertThat(secured.run("queues set air-x --dead-letter-topic dlq.air-x".split(" ")).refused())
+          .contains("the dead-letter topic dlq.air-x");
+    }
+  }
+
+  private static CommandResult run(String command, String... more) {
+    return input("", command, more);
+  }
+
+  private static CommandResult input(String text, String command, String... more) {
+    return broker.input(
+        text, Stream.concat(Stream.of(command.split(" ")), Stream.of(more)).toArray(String[]::new));
+  }
+}
