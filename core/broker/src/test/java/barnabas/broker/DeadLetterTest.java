@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.record.BatchBuilder;
+import barnabas.record.DueTime;
+import barnabas.record.Header;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
@@ -44,6 +46,29 @@ class DeadLetterTest extends ShareFixture {
             "a [jobs, 0, 0, g, 2, Offset delivery count exceeded the threshold., released]",
             "b [jobs, 0, 1, g, 1, Offset rejected by client., rejected]");
     assertThat(offsets().lag()).isZero();
+  }
+
+  @Test
+  void aRecordWhoseScheduledTimeIsUnreadableIsNotDeliveredEarly() {
+    node.createTopic("dlq.jobs", 1);
+    node.configure("dlq.jobs", "errors.deadletterqueue.group.enable", "true");
+    configure("errors.deadletterqueue.topic.name", "dlq.jobs");
+    configure("errors.deadletterqueue.copy.record.enable", "true");
+    long nowMs = node.machine.wallMs();
+    var nextWeek = List.of(new Header(DueTime.HEADER, bytes("next week")));
+    produce(
+        new BatchBuilder()
+            .append(nowMs, bytes("a"), null, nextWeek)
+            .append(nowMs, null, bytes("b")));
+
+    assertThat(member().fetch(9, 1_000)).containsExactly("1x1");
+    node.world.runFor(1_000);
+
+    assertThat(read("dlq.jobs"))
+        .singleElement()
+        .asString()
+        .startsWith("a [")
+        .contains("jobs, 0, 0, g, 0,");
   }
 
   @Test

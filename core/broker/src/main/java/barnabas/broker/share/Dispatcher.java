@@ -247,6 +247,11 @@ final class Dispatcher {
       if (dueMs != 0) {
         warnOfTime(batch, i, nowMs);
       }
+      if (dueMs == DueTime.INVALID && scope.hasDeadLetters()) {
+        pending.add(batch.offset(i), Entry.of(RecordState.ARCHIVING, 0, Failure.REJECTED, 0), 0);
+        listener.changed();
+        continue;
+      }
       pending.add(
           batch.offset(i),
           dueMs > nowMs
@@ -263,10 +268,11 @@ final class Dispatcher {
     if (dueMs == DueTime.INVALID && !warnedOfTime) {
       warnedOfTime = true;
       LOG.warn(
-          "{}: the header {} of offset {} is not a time, so the record is not delayed; give milliseconds since 1970, or ISO 8601",
+          "{}: the header {} of offset {} is not a time, so the record {}; give milliseconds since 1970, or ISO 8601",
           scope,
           DueTime.HEADER,
-          batch.offset(index));
+          batch.offset(index),
+          scope.hasDeadLetters() ? "is a dead letter" : "is not delayed");
     } else if (!warnedOfRetention
         && dueMs > nowMs
         && dueMs - Math.max(0, batch.batch().maxTimestamp()) > scope.settings.retentionMs()) {

@@ -122,11 +122,9 @@ final class Locks {
 
   /// Gives up on a record.
   void archive(long offset, long entry, Failure failure) {
-    String topic = scope.settings.deadLetterTopic();
-    boolean hasLetter = !topic.isEmpty() && !topic.equals(scope.partition.topic());
     pending.set(
         offset,
-        hasLetter
+        scope.hasDeadLetters()
             ? Entry.of(RecordState.ARCHIVING, Entry.deliveries(entry), failure, 0)
             : Entry.NONE,
         null);

@@ -79,6 +79,12 @@ final class ShareScope {
     }
   }
 
+  /// Whether a record that the queue gives up is written to another topic.
+  boolean hasDeadLetters() {
+    String topic = settings.deadLetterTopic();
+    return !topic.isEmpty() && !topic.equals(partition.topic());
+  }
+
   @Override
   public String toString() {
     return "share group "
