@@ -85,15 +85,22 @@ public final class InternalTopicRules {
 
   /// Gives a broker, unless it is cordoned, a replica of each internal partition that has too few,
   /// both before and after its move if it has one. It becomes the preferred leader of its share.
+  /// The topics of the services get as many replicas as the groups' offsets.
   static void growOnto(int brokerId, Configs configs, Elections elections) {
     ClusterImage image = elections.after();
     if (Cordons.covers(image, Objects.requireNonNull(image.brokers().get(brokerId)))) {
       return;
     }
-    for (InternalTopic internal : InternalTopic.values()) {
-      Topic topic = image.topic(internal.topicName());
-      int wanted = replicasWanted(configs, image, internal);
-      for (int index = 0; topic != null && index < topic.partitions().size(); index++) {
+    for (Topic topic : image.topics().values()) {
+      if (!InternalTopic.isWrittenByBrokers(topic.name())
+          && !InternalTopic.isOfService(topic.name())) {
+        continue;
+      }
+      InternalTopic like =
+          Objects.requireNonNullElse(
+              InternalTopic.named(topic.name()), InternalTopic.CONSUMER_OFFSETS);
+      int wanted = replicasWanted(configs, image, like);
+      for (int index = 0; index < topic.partitions().size(); index++) {
         PartitionId id = new PartitionId(topic.id(), index);
         PartitionState partition = Objects.requireNonNull(elections.partition(id));
         List<Integer> has = partition.replicas();

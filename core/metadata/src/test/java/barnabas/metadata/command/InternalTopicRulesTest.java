@@ -136,4 +136,22 @@ class InternalTopicRulesTest {
     assertThat(MinIsr.of(growing.image, name)).isEqualTo(2);
     assertThat(growing.delta.changedConfigs()).containsExactly(ConfigResource.topic(name));
   }
+
+  @Test
+  void theTopicsOfServicesGainReplicasAndAUsersTopicDoesNot() {
+    CommandRunner growing = new CommandRunner(1, new TreeMap<>()).brokers(1);
+    Map<String, Integer> replicas =
+        Map.of("_schemas", 3, "barnabas-connect-configs", 3, "_barnabas_tables", 3, "orders", 1);
+    replicas.keySet().forEach(name -> growing.create(MetadataNode.topic(name, 1, -1)));
+
+    for (int broker = 2; broker <= 4; broker++) {
+      growing.decide(MetadataNode.broker(growing.image, broker, true));
+    }
+
+    replicas.forEach(
+        (name, count) ->
+            assertThat(growing.image.topic(name).partitions().getFirst().replicas())
+                .as(name)
+                .hasSize(count));
+  }
 }
