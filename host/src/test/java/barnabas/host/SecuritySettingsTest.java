@@ -48,6 +48,7 @@ class SecuritySettingsTest {
       strings = {
         "",
         "metrics.listener=https://0.0.0.0:9404",
+        "sasl.oauthbearer.jwks.endpoint.url=http://[::1]:8080/certs",
         "listeners=SSL://:9092 ssl.client.auth=required sasl.enabled.mechanisms=",
         CLUSTER
       })
@@ -70,6 +71,8 @@ class SecuritySettingsTest {
           ssl.keystore.key= ssl.keystore.certificate.chain= | the listener SASL_SSL: ssl.keystore.location
           listener.name.sasl_ssl.ssl.client.auth=true | Invalid value true
           authorizer.class.name=com.example.Rules | no plug-ins
+          sasl.oauthbearer.jwks.endpoint.url=HTTP://keys.example/certs | allow.insecure.public.listener=true
+          listener.name.sasl_ssl.sasl.oauthbearer.jwks.endpoint.url=http://10.0.0.1:80 | use https
           principal.builder.class=com.example.Names | no plug-ins
           listener.name.sasl_ssl.scram-sha-512.sasl.server.callback.handler.class=a.B | no plug-ins
           ssl.key.password=${env:NO_SUCH_VARIABLE} | is not set
@@ -148,14 +151,12 @@ class SecuritySettingsTest {
   }
 
   @Test
-  void aPasswordOnTheCommandLineCausesAWarningAndAReferenceNone() throws StartRefused {
-    GivenSettings given =
-        merged(
-            "--override=listener.name.OUT.ssl.key.password=hunter2",
-            "--override=ssl.key.password=${env:A}");
-
-    assertThat(given.warnings()).singleElement().asString().contains("list of processes");
-    assertThat(given.toString()).doesNotContain("hunter2");
+  void aPasswordOnTheCommandLineIsRefusedAndAReferenceIsNot() throws StartRefused {
+    assertThatThrownBy(() -> merged("--override=listener.name.OUT.ssl.key.password=hunter2"))
+        .isInstanceOf(StartRefused.class)
+        .hasMessageContaining("list of processes")
+        .hasMessageNotContaining("hunter2");
+    assertThat(merged("--override=ssl.key.password=${env:A}").warnings()).isEmpty();
   }
 
   private static GivenSettings merged(String... arguments) throws StartRefused {

@@ -60,19 +60,16 @@ public record GivenSettings(SortedMap<String, Setting> settings, List<String> wa
                 warnOfOwnName(name, catalogue, warnings);
               }
             });
-    commandLine
-        .overrides()
-        .forEach(
-            (name, value) -> {
-              String key = Setting.key(name, catalogue);
-              if (!KeyHeuristics.isKey(key, value, catalogue)) {
-                warnings.add("--override: " + PropertiesText.IGNORED);
-                return;
-              }
-              Setting setting = setting(key, value, "--override", catalogue);
-              settings.put(key, setting);
-              warnOfVisibleSecret(setting, catalogue, warnings);
-            });
+    for (Map.Entry<String, String> override : commandLine.overrides().entrySet()) {
+      String key = Setting.key(override.getKey(), catalogue);
+      if (KeyHeuristics.isKey(key, override.getValue(), catalogue)) {
+        Setting setting = setting(key, override.getValue(), "--override", catalogue);
+        refuseVisibleSecret(setting, catalogue);
+        settings.put(key, setting);
+      } else {
+        warnings.add("--override: " + PropertiesText.IGNORED);
+      }
+    }
     return new GivenSettings(settings, warnings);
   }
 
@@ -104,11 +101,11 @@ public record GivenSettings(SortedMap<String, Setting> settings, List<String> wa
     }
   }
 
-  private static void warnOfVisibleSecret(
-      Setting setting, ConfigCatalogue catalogue, List<String> warnings) {
+  private static void refuseVisibleSecret(Setting setting, ConfigCatalogue catalogue)
+      throws StartRefused {
     ConfigKey key = catalogue.broker(setting.key());
     if (key != null && key.sensitive() && !setting.refers()) {
-      warnings.add(
+      throw new StartRefused(
           setting.about(
               setting.key()
                   + " is visible to every user of this machine in the list of processes; set it"

@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Detects security settings that are individually valid but grant or deny access in ways the
 /// operator is unlikely to intend.
@@ -23,6 +25,7 @@ final class SecuritySettingsCheck {
       List.of(
           "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
           "kafka.security.authorizer.AclAuthorizer");
+  private static final Pattern PLAIN_URL = Pattern.compile("(?i)http://(\\[[^]]*]|[^:/?]*)");
 
   private final SortedMap<String, String> given;
   private final List<ListenerSetting> listeners;
@@ -40,6 +43,7 @@ final class SecuritySettingsCheck {
       throws StartRefused {
     var keys = new SecuritySettingsCheck(given, listeners);
     keys.checkAuthorizer();
+    keys.checkProviderKeys();
     keys.checkSuperUsers();
     keys.checkPrefixes();
     keys.checkThatKeysAreUsed(membership.cluster());
@@ -62,6 +66,22 @@ final class SecuritySettingsCheck {
           AUTHORIZER_KEY,
           "%s is %s, but no plug-ins are loaded; ACLs are enforced with %s"
               .formatted(AUTHORIZER_KEY, name, AUTHORIZERS.getFirst()));
+    }
+  }
+
+  /// Whoever can alter an OAuth provider's keys on their way can authenticate as any user.
+  private void checkProviderKeys() throws StartRefused {
+    for (String key : given.keySet()) {
+      Matcher url = PLAIN_URL.matcher(text(key));
+      if (key.endsWith("sasl.oauthbearer.jwks.endpoint.url")
+          && url.lookingAt()
+          && !ListenerSetting.isLoopback(url.group(1).replaceAll("[\\[\\]]", ""))
+          && !Boolean.parseBoolean(text(ListenerSetting.ALLOW_INSECURE))) {
+        throw StartRefused.of(
+            key,
+            "%s is read without TLS, so the network could supply keys for any user; use https, or allow it by %s=true"
+                .formatted(key, ListenerSetting.ALLOW_INSECURE));
+      }
     }
   }
 

@@ -91,9 +91,9 @@ public record ServerSettings(
     fixed.put("node.id", Integer.toString(nodeId));
     fixed.put("broker.id", Integer.toString(nodeId));
     Membership membership = Membership.of(given, nodeId, catalogue, warnings);
-    var firstStart = new FirstStartCheck(settings, directories, warnings);
-    firstStart.checkZooKeeper(nodeId);
-    firstStart.checkPlugIns();
+    var kafkaOnly = new KafkaOnlySettings(given);
+    kafkaOnly.checkZooKeeper(nodeId);
+    kafkaOnly.checkPlugIns();
     boolean replicated = !membership.isAlone() && !membership.optional();
     deriveLimits(fixed, catalogue, ProcessHeap.BYTES, replicated);
     recordListeners(membership.listeners(), fixed, defaultOf(catalogue, "listeners"));

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Settings that are unsafe to ignore stop a first start, and are a warning for a node with data.
-class FirstStartCheckTest {
+class KafkaOnlySettingsTest {
   private static final String ZOOKEEPER = "zookeeper.connect=keeper:2181 ";
 
   @TempDir Path folder;
@@ -32,7 +32,7 @@ class FirstStartCheckTest {
     "broker.id=0 offsets.topic.replication.factor=1 advertised.host.name=bus-0.bus, its host is bus-0"
   })
   void aBrokerOfAZooKeeperClusterDoesNotStartAlone(String keys, String sign) throws Exception {
-    assertOnlyAFirstStartIsRefused(ZOOKEEPER + keys, sign, "controller.quorum.voters=1@");
+    assertRefused(ZOOKEEPER + keys, sign, "controller.quorum.voters=1@");
   }
 
   @ParameterizedTest
@@ -71,18 +71,15 @@ class FirstStartCheckTest {
         "principal.builder.class"
       })
   void aPlugInThatRestrictsClientsIsNotIgnored(String key) throws Exception {
-    assertOnlyAFirstStartIsRefused(key + "=com.example.Rules", key, "not enforced");
+    assertRefused(key + "=com.example.Rules", key, "not enforced");
   }
 
-  private void assertOnlyAFirstStartIsRefused(String keys, String... texts)
-      throws IOException, StartRefused {
+  private void assertRefused(String keys, String... texts) throws IOException {
+    Files.createFile(folder.resolve("barnabas.identity"));
+
     assertThatThrownBy(() -> settings(keys))
         .isInstanceOf(StartRefused.class)
         .hasMessageContainingAll(texts);
-
-    Files.createFile(folder.resolve("barnabas.identity"));
-
-    assertThat(settings(keys).warnings()).anySatisfy(line -> assertThat(line).contains(texts));
   }
 
   private ServerSettings settings(String keys) throws StartRefused {

@@ -1,16 +1,13 @@
 package barnabas.host.config;
 
-import barnabas.host.disk.DataDirectory;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses a first start with settings of Apache Kafka that are unsafe to ignore. A node that has
-/// data gets a warning instead, since earlier releases started with these settings.
-final class FirstStartCheck {
+/// Refuses settings of Apache Kafka that are unsafe to ignore.
+final class KafkaOnlySettings {
   private static final String ZOOKEEPER = "zookeeper.connect";
   private static final String OFFSETS_REPLICAS = "offsets.topic.replication.factor";
 
@@ -37,22 +34,16 @@ final class FirstStartCheck {
   private static final Pattern NUMBERED_HOST =
       Pattern.compile("(?:^|//)([A-Za-z_-]+(?!0?1\\b)\\d{1,2})(?:[.:]|$)");
 
-  private final GivenSettings settings;
   private final SortedMap<String, String> given;
-  private final boolean hasData;
-  private final List<String> warnings;
 
-  FirstStartCheck(GivenSettings settings, List<Path> directories, List<String> warnings) {
-    this.settings = settings;
-    this.given = settings.values();
-    this.hasData = directories.stream().anyMatch(DataDirectory::isOurs);
-    this.warnings = warnings;
+  KafkaOnlySettings(SortedMap<String, String> given) {
+    this.given = given;
   }
 
   void checkPlugIns() throws StartRefused {
     for (String key : PLUG_IN_KEYS) {
       if (!text(key).isEmpty() && !text(key).startsWith("org.apache.kafka.common.security.")) {
-        report(
+        throw StartRefused.of(
             key,
             "%s is %s, but no plug-ins are loaded, so its rules are not enforced; remove the key, and restrict clients with ACLs and quotas, and topics with topic.rules.*"
                 .formatted(key, text(key)));
@@ -65,7 +56,7 @@ final class FirstStartCheck {
     String sign =
         text(ZOOKEEPER).isEmpty() || QuorumKeys.areGiven(given) ? null : signOfCluster(nodeId);
     if (sign != null) {
-      report(
+      throw StartRefused.of(
           ZOOKEEPER,
           ("this broker seems to be one of several (%s), but %s does nothing, so each is a separate"
                   + " cluster with a part of the records. To form one cluster, start each with an"
@@ -100,13 +91,6 @@ final class FirstStartCheck {
       }
     }
     return null;
-  }
-
-  private void report(String key, String line) throws StartRefused {
-    if (!hasData) {
-      throw StartRefused.of(key, line);
-    }
-    warnings.add(settings.about(key, line));
   }
 
   private String text(String key) {
