@@ -24,6 +24,8 @@ public record TierConfigs(Configs configs, ClusterImage image, Map<String, Strin
   /// The value of a local retention that equals the total one.
   private static final long AS_TOTAL = -2;
 
+  private static final long KAFKA_DELETE_DELAY_MS = 60_000;
+
   /// Whether an existing topic is tiered.
   public static boolean isEnabled(ClusterImage image, String topic) {
     return isTrue(image.configs(ConfigResource.topic(topic)), ENABLE);
@@ -54,13 +56,13 @@ public record TierConfigs(Configs configs, ClusterImage image, Map<String, Strin
     return lag < 0 || exceeds(lag, localRetention(unit)) ? localRetention(unit) : lag;
   }
 
-  /// The time for which obsolete objects stay. Kafka's keys count if they are set, but their
-  /// default of a minute would leave nobody the time to notice a mistake.
+  /// The time for which obsolete objects stay. Kafka's keys count unless they have their default,
+  /// which copied configurations often spell out: a minute is too short to notice a mistake.
   public long deleteDelayMs() {
-    return own.containsKey("file.delete.delay.ms")
-            || configs.inForce(image).containsKey("log.segment.delete.delay.ms")
-        ? number("file.delete.delay.ms")
-        : configs.brokerNumber(image, "remote.log.delete.delay.ms");
+    long ofKafka = number("file.delete.delay.ms");
+    return ofKafka == KAFKA_DELETE_DELAY_MS
+        ? configs.brokerNumber(image, "remote.log.delete.delay.ms")
+        : ofKafka;
   }
 
   /// The changes that make the limits valid again, with the same effect. A lowered default of the

@@ -356,4 +356,14 @@ class ConfigsTest {
     assertThat(warnings).containsExactly("topic t: preallocate is stored but does nothing yet");
     assertThat(ConfigWarnings.of(CATALOGUE, rulings.last)).isEmpty();
   }
+
+  @ParameterizedTest
+  @CsvSource({"60000, 86400000", "1000, 1000"})
+  void kafkasDefaultDelayOfDeletionsDoesNotShortenThatOfRemoteObjects(String given, long delayMs) {
+    var runner = new CommandRunner(1, new TreeMap<>());
+    var own = Map.of("file.delete.delay.ms", given);
+
+    assertThat(new TierConfigs(runner.configs, runner.image, own).deleteDelayMs())
+        .isEqualTo(delayMs);
+  }
 }
