@@ -73,7 +73,7 @@ final class HealthTest {
           "sql",
           "CREATE STREAM doomed (n INT) WITH (KAFKA_TOPIC='doomed', VALUE_FORMAT='JSON', PARTITIONS=1);"
               + " CREATE STREAM copy AS SELECT * FROM doomed;");
-      cli.run("topics delete doomed");
+      cli.run("topics delete doomed --force");
       Files.move(store, folder.resolve("unmounted"));
       cli.runWithInput("1\n", "produce tiered");
 
