@@ -46,7 +46,18 @@ final class TableCommandsTest {
       assertThat(cli.run("tables head t")).contains("Größe", "\\u001b[2J");
       JsonNode errors = cli.json("tables errors t");
       assertThat(errors.at("/records/0/offset").asInt()).isEqualTo(2);
-      assertThat(errors.at("/reasons/0/reason").asText()).contains("not JSON");
+      assertThat(errors.at("/reasons/0/reason").asText()).contains("Invalid JSON");
+
+      cli.runWithInput("{\"at\":1766224800}\n", "produce s");
+      assertThat(cli.attempt("tables create s --columns", "at TIMESTAMP").output())
+          .contains("--timestamp-unit");
+      cli.run(
+          "configs set --topic s iceberg.enable=true iceberg.commit.interval.ms=100",
+          "iceberg.json.columns=at TIMESTAMP");
+      assertThat(cli.attempt("tables delete s").output()).contains("lacks 1 offset", "--force");
+      cli.run("tables create s --timestamp-unit seconds");
+      cli.run("tables delete s");
+      assertThat(cli.run("tables head s")).contains("2025-12-20");
     }
   }
 }

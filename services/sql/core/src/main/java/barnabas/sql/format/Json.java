@@ -94,6 +94,48 @@ public final class Json {
     }
   }
 
+  /// Reads the bytes of a record. SQL and tables both do so, and therefore accept the same syntax.
+  ///
+  /// @throws SqlRefusal unless the bytes are exactly one JSON value
+  public static <T extends @Nullable Object> T read(ByteBuffer bytes, ValueReader<T> reader) {
+    try (JsonParser in = parser(bytes)) {
+      if (in.nextToken() == null) {
+        throw SqlRefusal.invalid("Invalid JSON: it is empty.");
+      }
+      T value = reader.read(in);
+      end(in);
+      return value;
+    } catch (IOException e) {
+      throw refusal(e);
+    }
+  }
+
+  /// Reads the value at the current token. A name that an object repeats has its last value.
+  ///
+  /// @param onRepeatedName runs for each such name
+  public static JsonTree branch(JsonParser in, Runnable onRepeatedName) throws IOException {
+    return switch (in.currentToken()) {
+      case START_OBJECT -> {
+        Map<String, JsonTree> members = new LinkedHashMap<>();
+        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+          in.nextToken();
+          if (members.put(name, branch(in, onRepeatedName)) != null) {
+            onRepeatedName.run();
+          }
+        }
+        yield new JsonTree.Members(members);
+      }
+      case START_ARRAY -> {
+        List<JsonTree> items = new ArrayList<>();
+        while (in.nextToken() != JsonToken.END_ARRAY) {
+          items.add(branch(in, onRepeatedName));
+        }
+        yield new JsonTree.Items(items);
+      }
+      default -> new JsonTree.Leaf(in.currentToken(), in.getText());
+    };
+  }
+
   static JsonTree tree(JsonParser in) throws IOException {
     JsonTree tree = leadingTree(in);
     end(in);
@@ -104,7 +146,7 @@ public final class Json {
     if (in.nextToken() == null) {
       throw SqlRefusal.invalid("Invalid JSON: it is empty.");
     }
-    return branch(in);
+    return branch(in, () -> {});
   }
 
   /// Detects UTF-8, UTF-16 or UTF-32 from the first bytes, and skips a byte order mark.
@@ -126,7 +168,7 @@ public final class Json {
 
   /// The value at the current token as JSON without blanks. Numbers keep their digits.
   static String source(JsonParser in) throws IOException {
-    return branch(in).json();
+    return branch(in, () -> {}).json();
   }
 
   /// The parser's reason without its hints for programmers.
@@ -200,25 +242,9 @@ public final class Json {
     }
   }
 
-  private static JsonTree branch(JsonParser in) throws IOException {
-    return switch (in.currentToken()) {
-      case START_OBJECT -> {
-        Map<String, JsonTree> members = new LinkedHashMap<>();
-        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
-          in.nextToken();
-          members.put(name, branch(in));
-        }
-        yield new JsonTree.Members(members);
-      }
-      case START_ARRAY -> {
-        List<JsonTree> items = new ArrayList<>();
-        while (in.nextToken() != JsonToken.END_ARRAY) {
-          items.add(branch(in));
-        }
-        yield new JsonTree.Items(items);
-      }
-      default -> new JsonTree.Leaf(in.currentToken(), in.getText());
-    };
+  /// Reads the value that begins with the current token, and stops at its last token.
+  public interface ValueReader<T extends @Nullable Object> {
+    T read(JsonParser in) throws IOException;
   }
 
   /// The encoding of TIMESTAMP, DATE and TIME.

@@ -55,17 +55,7 @@ final class JsonCodec implements Codec {
   }
 
   @Nullable Object[] parse(ByteBuffer bytes) {
-    try (JsonParser in = Json.parser(bytes)) {
-      JsonToken first = in.nextToken();
-      if (first == null) {
-        throw SqlRefusal.invalid("Invalid JSON: it is empty.");
-      }
-      @Nullable Object[] values = wrapped ? readWrapped(in, first) : readAlone(in);
-      Json.end(in);
-      return values;
-    } catch (IOException e) {
-      throw Json.refusal(e);
-    }
+    return Json.read(bytes, in -> wrapped ? readWrapped(in, in.currentToken()) : readAlone(in));
   }
 
   @Override

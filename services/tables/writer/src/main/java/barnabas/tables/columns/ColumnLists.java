@@ -3,16 +3,14 @@ package barnabas.tables.columns;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.admin.text.Counts;
-import barnabas.admin.text.Utf8;
 import barnabas.metadata.config.NameSuggestion;
-import barnabas.schemas.format.InvalidPayloadException;
-import barnabas.schemas.format.JsonText;
+import barnabas.sql.format.Json;
+import barnabas.sql.format.JsonTree;
 import barnabas.sql.format.SchemaInference;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import barnabas.tables.catalog.JsonColumns;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,6 +24,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.errors.DataException;
 
@@ -41,7 +40,7 @@ public final class ColumnLists {
       Pattern.compile("`[^`]*`|\"[^\"]*\"|([\\p{L}\\p{M}\\p{N}_@]+)");
 
   private final SchemaInference inference = SchemaInference.keepingSpellings();
-  private final List<JsonNode> objects = new ArrayList<>();
+  private final List<JsonTree> objects = new ArrayList<>();
 
   /// @throws barnabas.admin.text.ToolFailure if the list is malformed
   public static Schema parse(String list) {
@@ -60,12 +59,10 @@ public final class ColumnLists {
   /// Adds a value to the sample. It may be any bytes.
   public void add(ByteBuffer value) {
     inference.add(value.duplicate());
-    if (Utf8.text(value.duplicate()) instanceof String text) {
-      try {
-        objects.add(JsonText.readPayload(text));
-      } catch (InvalidPayloadException _) {
-        // The preview of the rows reports this value, with the writer's reason.
-      }
+    try {
+      objects.add(Json.read(value.duplicate(), in -> Json.branch(in, () -> {})));
+    } catch (SqlRefusal _) {
+      // The preview of the rows reports this value, with the writer's reason.
     }
   }
 
@@ -205,35 +202,47 @@ public final class ColumnLists {
     return (column + ", ").getBytes(UTF_8).length;
   }
 
-  private static void addSpellings(JsonNode value, Map<String, String> spellings) {
-    value.forEachEntry((name, _) -> spellings.putIfAbsent(JsonValues.folded(name), name));
-    value.forEach(each -> addSpellings(each, spellings));
+  private static void addSpellings(JsonTree value, Map<String, String> spellings) {
+    members(value).forEach((name, _) -> spellings.putIfAbsent(JsonValues.folded(name), name));
+    parts(value).forEach(each -> addSpellings(each, spellings));
+  }
+
+  private static Map<String, JsonTree> members(JsonTree value) {
+    return value instanceof JsonTree.Members object ? object.members() : Map.of();
+  }
+
+  private static Stream<JsonTree> parts(JsonTree value) {
+    return value instanceof JsonTree.Items array
+        ? array.items().stream()
+        : members(value).values().stream();
   }
 
   private static void addUnmatched(
-      Schema type, List<JsonNode> values, String path, List<String> warnings) {
+      Schema type, List<JsonTree> values, String path, List<String> warnings) {
     if (type.type() == Schema.Type.ARRAY || type.type() == Schema.Type.MAP) {
-      List<JsonNode> elements = values.stream().flatMap(JsonNode::valueStream).toList();
+      List<JsonTree> elements = values.stream().flatMap(ColumnLists::parts).toList();
       addUnmatched(type.valueSchema(), elements, path, warnings);
     }
-    if (type.type() != Schema.Type.STRUCT || values.stream().noneMatch(JsonNode::isObject)) {
+    if (type.type() != Schema.Type.STRUCT
+        || values.stream().noneMatch(JsonTree.Members.class::isInstance)) {
       return;
     }
-    Map<String, List<JsonNode>> byColumn = new HashMap<>();
+    Map<String, List<JsonTree>> byColumn = new HashMap<>();
     Set<String> others = new LinkedHashSet<>();
-    for (JsonNode value : values) {
-      value.forEachEntry(
-          (name, member) -> {
-            var column = JsonValues.column(type, name);
-            if (column == null) {
-              others.add(name);
-            } else {
-              byColumn.computeIfAbsent(column.name(), _ -> new ArrayList<>()).add(member);
-            }
-          });
+    for (JsonTree value : values) {
+      members(value)
+          .forEach(
+              (name, member) -> {
+                var column = JsonValues.column(type, name);
+                if (column == null) {
+                  others.add(name);
+                } else {
+                  byColumn.computeIfAbsent(column.name(), _ -> new ArrayList<>()).add(member);
+                }
+              });
     }
     for (var column : type.fields()) {
-      if (byColumn.get(column.name()) instanceof List<JsonNode> members) {
+      if (byColumn.get(column.name()) instanceof List<JsonTree> members) {
         addUnmatched(column.schema(), members, path + column.name() + ".", warnings);
       } else {
         String nearest =

@@ -2,25 +2,31 @@ package barnabas.tables.columns;
 
 import barnabas.admin.text.Utf8;
 import barnabas.schemas.data.ReadReport;
-import barnabas.schemas.format.JsonText;
 import barnabas.schemas.format.Limits;
 import barnabas.schemas.format.PlainValues;
 import barnabas.sql.format.ConnectTypes;
+import barnabas.sql.format.Json;
 import barnabas.sql.syntax.Parser;
 import barnabas.sql.syntax.Statement;
+import barnabas.sql.type.Casts;
+import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import org.apache.iceberg.types.Types;
 import org.apache.kafka.connect.data.Date;
 import org.apache.kafka.connect.data.Decimal;
@@ -30,7 +36,8 @@ import org.apache.kafka.connect.data.Time;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
-/// Reads JSON by a Connect schema. Unlike SQL's and Connect's readers, it never rounds.
+/// Converts the tokens of SQL's JSON parser to the values of a Connect schema. Unlike SQL and
+/// Connect, it never rounds.
 ///
 /// @param isPlain whether applications have written it, with names in any letter case and decimals
 ///   as digits; else Connect's JsonConverter has
@@ -38,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 record JsonValues(boolean isPlain, ChronoUnit unit) {
   static final JsonValues CONNECT = new JsonValues(false, ChronoUnit.MILLIS);
 
+  private static final Pattern NO_DECIMAL =
+      Pattern.compile("NaN|[+-]?Infinity|-0(\\.0+)?([eE].*)?");
   private static final Instant FEBRUARY_1970 = Instant.EPOCH.plus(31, ChronoUnit.DAYS);
 
   /// The schema of a list of columns in SQL's syntax.
@@ -68,46 +77,74 @@ record JsonValues(boolean isPlain, ChronoUnit unit) {
   }
 
   Datum read(Schema schema, ByteBuffer bytes) {
-    if (!(Utf8.text(bytes) instanceof String text)) {
-      throw new DataException("it is not JSON in UTF-8");
+    if (Utf8.text(bytes.duplicate()) == null) {
+      ReadReport.noteUnselected();
     }
-    return new Datum(schema, value(schema, JsonText.readPayload(text)));
+    return Json.read(bytes, in -> new Datum(schema, value(schema, in)));
   }
 
-  private @Nullable Object value(Schema schema, JsonNode json) {
-    if (json.isNull()) {
+  private @Nullable Object value(Schema schema, JsonParser in) throws IOException {
+    JsonToken token = in.currentToken();
+    if (token == JsonToken.VALUE_NULL) {
       return null;
-    } else if (Decimal.LOGICAL_NAME.equals(schema.name())) {
-      return json.isTextual() && !isPlain ? Decimal.toLogical(schema, bytes(json)) : number(json);
+    } else if (!token.isStructStart()) {
+      return scalar(schema, in.getText(), token == JsonToken.VALUE_STRING);
+    } else if (schema.type() == Schema.Type.STRING) {
+      return Json.branch(in, ReadReport::noteUnselected).json();
+    } else if (schema.type() == Schema.Type.MAP && (token == JsonToken.START_OBJECT || !isPlain)) {
+      return map(schema, in);
+    } else if (schema.type() == Schema.Type.STRUCT && token == JsonToken.START_OBJECT) {
+      return struct(schema, in);
+    } else if (schema.type() != Schema.Type.ARRAY || token != JsonToken.START_ARRAY) {
+      throw mismatch(schema, Json.branch(in, () -> {}).json());
+    }
+    List<@Nullable Object> elements = new ArrayList<>();
+    while (in.nextToken() != JsonToken.END_ARRAY) {
+      ReadReport.countValues(1);
+      elements.add(value(schema.valueSchema(), in));
+    }
+    return elements;
+  }
+
+  private Object scalar(Schema schema, String text, boolean isQuoted) {
+    if (Decimal.LOGICAL_NAME.equals(schema.name())) {
+      return isQuoted && !isPlain
+          ? Decimal.toLogical(schema, Base64.getDecoder().decode(text))
+          : number(text, isQuoted);
     } else if (isPlain && schema.name() != null) {
-      return time(schema.name(), json);
+      return time(schema.name(), text, isQuoted);
     }
     return switch (schema.type()) {
-      case BOOLEAN -> expect(json.isBoolean(), "a boolean", json).booleanValue();
-      case INT8, INT16, INT32 -> Primitives.whole(number(json), Types.IntegerType.get());
-      case INT64 -> Primitives.whole(number(json), Types.LongType.get());
+      case INT8, INT16, INT32 -> Primitives.whole(number(text, isQuoted), Types.IntegerType.get());
+      case INT64 -> Primitives.whole(number(text, isQuoted), Types.LongType.get());
       case FLOAT32, FLOAT64 ->
-          json.isDouble() || (json.isTextual() && json.asText().matches("NaN|[+-]?Infinity"))
-              ? PlainValues.real(json.asText())
-              : Primitives.nearestDouble(number(json).toString());
-      case STRING -> json.isTextual() ? json.textValue() : JsonText.compact(json);
-      case BYTES -> bytes(json);
-      case ARRAY ->
-          expect(json.isArray(), "an array", json)
-              .valueStream()
-              .map(each -> value(schema.valueSchema(), each))
-              .toList();
-      case MAP -> map(schema, expect(json.isContainerNode(), "an object", json));
-      case STRUCT -> struct(schema, expect(json.isObject(), "an object", json));
+          // A BigDecimal has none of these values. JSON's integer -0 is 0.
+          NO_DECIMAL.matcher(text).matches() && (isQuoted || !text.equals("-0"))
+              ? PlainValues.real(text)
+              : Primitives.nearestDouble(number(text, isQuoted).toString());
+      case STRING -> text;
+      case BOOLEAN -> {
+        if (!isQuoted && !text.equals("true") && !text.equals("false")) {
+          throw mismatch(schema, text);
+        }
+        yield Casts.parse(text, SqlType.Simple.BOOLEAN);
+      }
+      case BYTES -> {
+        if (!isQuoted) {
+          throw mismatch(schema, text);
+        }
+        yield Base64.getDecoder().decode(text.strip());
+      }
+      case ARRAY, MAP, STRUCT -> throw mismatch(schema, shown(text, isQuoted));
     };
   }
 
   /// A number counts days for a DATE, milliseconds for a TIME, and the unit for a TIMESTAMP.
-  private Object time(String type, JsonNode json) {
-    if (json.isTextual() && !PlainValues.isCount(json.textValue())) {
-      return json.textValue();
+  private Object time(String type, String text, boolean isQuoted) {
+    if (isQuoted && !PlainValues.isCount(text)) {
+      return text;
     }
-    long count = (long) Primitives.whole(number(json), Types.LongType.get());
+    long count = (long) Primitives.whole(number(text, isQuoted), Types.LongType.get());
     if (type.equals(Time.LOGICAL_NAME)) {
       return count;
     }
@@ -134,66 +171,90 @@ record JsonValues(boolean isPlain, ChronoUnit unit) {
             .formatted(unit.name().toLowerCase(Locale.ROOT), count, when);
   }
 
-  private Object struct(Schema schema, JsonNode json) {
+  /// As in SQL, a column gets the last field with its exact name, or else the last one in another
+  /// letter case.
+  private Object struct(Schema schema, JsonParser in) throws IOException {
     ReadReport.countValues(schema.fields().size());
     @Nullable Object[] values = new Object[schema.fields().size()];
-    json.forEachEntry(
-        (name, value) -> {
-          Field field = isPlain ? column(schema, name) : schema.field(name);
-          if (field != null
-              && (field.name().equals(name)
-                  || (!json.has(field.name()) && values[field.index()] == null))) {
-            try {
-              values[field.index()] = value(field.schema(), value);
-            } catch (DataException
-                | ArithmeticException
-                | DateTimeException
-                | IllegalArgumentException e) {
-              throw new DataException("field " + name + ": " + e.getMessage());
-            }
-          } else if (!value.isNull() && isPlain) {
-            ReadReport.noteUnselected();
-          } else if (!value.isNull()) {
-            ReadReport.noteLoss("the schema lacks the field " + name);
-          }
-        });
+    var exact = new BitSet();
+    for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+      Field field = isPlain ? column(schema, name) : schema.field(name);
+      boolean isNull = in.nextToken() == JsonToken.VALUE_NULL;
+      if (field != null && (field.name().equals(name) || !exact.get(field.index()))) {
+        if (values[field.index()] != null) {
+          ReadReport.noteUnselected();
+        }
+        exact.set(field.index(), field.name().equals(name));
+        try {
+          values[field.index()] = value(field.schema(), in);
+        } catch (DataException
+            | SqlRefusal
+            | ArithmeticException
+            | DateTimeException
+            | IllegalArgumentException e) {
+          throw new DataException("field " + name + ": " + e.getMessage());
+        }
+        continue;
+      }
+      in.skipChildren();
+      if (!isNull && isPlain) {
+        ReadReport.noteUnselected();
+      } else if (!isNull) {
+        ReadReport.noteLoss("the schema lacks the field " + name);
+      }
+    }
     return values;
   }
 
-  /// An object, or a list of pairs.
-  private Object map(Schema schema, JsonNode json) {
+  /// An object, or Connect's list of pairs.
+  private Object map(Schema schema, JsonParser in) throws IOException {
     Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
-    BiConsumer<JsonNode, JsonNode> put =
-        (key, value) -> map.put(value(schema.keySchema(), key), value(schema.valueSchema(), value));
-    if (json.isObject()) {
-      json.forEachEntry((name, value) -> put.accept(TextNode.valueOf(name), value));
-    } else {
-      json.forEach(
-          pair ->
-              put.accept(
-                  expect(pair.isArray() && pair.size() == 2, "a pair", pair).get(0), pair.get(1)));
+    boolean hasPairs = in.currentToken() == JsonToken.START_ARRAY;
+    while (!in.nextToken().isStructEnd()) {
+      ReadReport.countValues(2);
+      requirePair(!hasPairs || (in.isExpectedStartArrayToken() && !in.nextToken().isStructEnd()));
+      Object key =
+          hasPairs
+              ? value(schema.keySchema(), in)
+              : scalar(schema.keySchema(), in.currentName(), true);
+      requirePair(!in.nextToken().isStructEnd());
+      if (map.containsKey(key)) {
+        ReadReport.noteUnselected();
+      }
+      map.put(key, value(schema.valueSchema(), in));
+      requirePair(!hasPairs || in.nextToken().isStructEnd());
     }
-    expect(map.size() == json.size(), "distinct keys", json);
     return map;
   }
 
-  private static BigDecimal number(JsonNode json) {
+  private static void requirePair(boolean isPair) {
+    if (!isPair) {
+      throw new DataException("expected a pair of a key and a value");
+    }
+  }
+
+  private static BigDecimal number(String text, boolean isQuoted) {
     try {
-      return json.isNumber() ? json.decimalValue() : PlainValues.number(json.asText());
+      return PlainValues.number(text);
     } catch (NumberFormatException _) {
-      throw new DataException("expected a number, not " + Limits.abbreviate(json));
+      throw new DataException("expected a number, not " + Limits.abbreviate(shown(text, isQuoted)));
     }
   }
 
-  private static byte[] bytes(JsonNode json) {
-    return Base64.getDecoder().decode(expect(json.isTextual(), "Base64", json).textValue());
+  private static String shown(String text, boolean isQuoted) {
+    return isQuoted ? '"' + text + '"' : text;
   }
 
-  private static JsonNode expect(boolean holds, String what, JsonNode json) {
-    if (!holds) {
-      throw new DataException("expected " + what + ", not " + Limits.abbreviate(json));
-    }
-    return json;
+  private static DataException mismatch(Schema schema, String json) {
+    String expected =
+        switch (schema.type()) {
+          case BOOLEAN -> "a boolean";
+          case ARRAY -> "an array";
+          case MAP, STRUCT -> "an object";
+          default ->
+              schema.type() == Schema.Type.BYTES && schema.name() == null ? "Base64" : "a number";
+        };
+    return new DataException("expected " + expected + ", not " + Limits.abbreviate(json));
   }
 
   private static SqlType lowerCase(SqlType type) {

@@ -69,15 +69,18 @@ public final class KafkaColumns {
     for (Header each : record.headers()) {
       headers.add(new Row(each.key(), copy(each.value())));
     }
-    Long micros =
-        record.timestampMs() == -1 || !hasValidTime(record) ? null : record.timestampMs() * 1_000;
     return new Row(
         partition,
         record.offset(),
-        micros,
+        micros(record) < 0 ? null : micros(record),
         copy(key),
         headers,
         withValue ? copy(record.value()) : null);
+  }
+
+  /// The record's timestamp as its row has it; -1 without a valid one.
+  public static long micros(Record record) {
+    return record.timestampMs() == -1 || !hasValidTime(record) ? -1 : record.timestampMs() * 1_000;
   }
 
   public static boolean hasValidTime(Record record) {
@@ -90,7 +93,7 @@ public final class KafkaColumns {
         && Collections.indexOfSubList(names(table.columns().getFirst()), names(COLUMN)) == 0;
   }
 
-  /// The projection that [#partition] and [#key] need.
+  /// The projection that [#source] and [#key] need.
   public static Schema upToKey(Schema table) {
     return table.select(
         names(COLUMN).stream().limit(KEY_POSITION + 1).map(each -> NAME + "." + each).toList());
@@ -110,11 +113,6 @@ public final class KafkaColumns {
             && struct.get(1, Long.class) instanceof Long offset
         ? new Source(partition, offset, struct.get(2, Long.class))
         : null;
-  }
-
-  /// Of a row with a [#key].
-  public static int partition(StructLike row) {
-    return row.get(0, StructLike.class).get(0, Integer.class);
   }
 
   public static @Nullable ByteBuffer key(StructLike row) {

@@ -71,9 +71,9 @@ public final class RecordReader {
     return Envelope.of(value) != null || SchemaFraming.header(record, false) != null;
   }
 
-  public boolean hasSubject() {
+  public boolean hasSubject(boolean key) {
     return registry != null
-        && registry.version(SchemaFraming.subject(topic, false), "latest") != null;
+        && registry.version(SchemaFraming.subject(topic, key), "latest") != null;
   }
 
   /// Null if it names no schema.

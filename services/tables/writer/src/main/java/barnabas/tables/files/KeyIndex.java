@@ -1,6 +1,8 @@
 package barnabas.tables.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.auth.Bytes;
@@ -14,10 +16,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.apache.iceberg.StructLike;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
@@ -55,8 +59,30 @@ public final class KeyIndex implements AutoCloseable {
   private final List<Change> changes = new ArrayList<>();
   private @Nullable RocksDB database;
 
-  /// Where a row is.
-  record Place(long fileId, int position) {}
+  /// The row of a key's newest record, with that record's partition and timestamp.
+  ///
+  /// @param position -1 if the record has deleted the row
+  record Place(long fileId, int position, int partition, long micros) {
+    private static final int BYTES = 2 * (Long.BYTES + Integer.BYTES);
+
+    private static Place of(byte[] value) {
+      var in = ByteBuffer.wrap(value);
+      return new Place(in.getLong(), in.getInt(), in.getInt(), in.getLong());
+    }
+
+    boolean hasRow() {
+      return position >= 0;
+    }
+
+    private byte[] bytes() {
+      return ByteBuffer.allocate(BYTES)
+          .putLong(fileId)
+          .putInt(position)
+          .putInt(partition)
+          .putLong(micros)
+          .array();
+    }
+  }
 
   private record Change(ByteBuffer key, @Nullable Place place) {}
 
@@ -72,15 +98,15 @@ public final class KeyIndex implements AutoCloseable {
   }
 
   /// A long key is replaced by its SHA-256.
-  public static ByteBuffer keyOf(int partition, ByteBuffer key) {
+  public static ByteBuffer keyOf(ByteBuffer key) {
     boolean hashed = key.remaining() > KEY_BYTES_MAX;
     try {
       ByteBuffer stored =
           hashed
               ? ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(Bytes.copy(key)))
               : key.duplicate();
-      return ByteBuffer.allocate(Integer.BYTES + stored.remaining())
-          .putInt(hashed ? ~partition : partition)
+      return ByteBuffer.allocate(1 + stored.remaining())
+          .put((byte) (hashed ? 1 : 0))
           .put(stored)
           .flip();
     } catch (NoSuchAlgorithmException e) {
@@ -89,6 +115,8 @@ public final class KeyIndex implements AutoCloseable {
   }
 
   /// Makes it the index of the table's current snapshot.
+  ///
+  /// @throws ToolFailure if a key has rows from several partitions, as up to release 0.5
   void follow(PinnedTable table) {
     if (use(open -> Arrays.equals(open.get(SNAPSHOT), version(table)))) {
       return;
@@ -98,24 +126,35 @@ public final class KeyIndex implements AutoCloseable {
     if (!files.isEmpty()) {
       LOG.info("indexing the keys of {}", table.table().name());
     }
+    Map<ByteBuffer, Place> batch = new HashMap<>();
     for (StoredFile file : files) {
       file.requireReadable();
       long id = file.id();
       file.forEachRow(
-          KafkaColumns.upToKey(table.table().schema()), (row, position) -> put(row, id, position));
+          KafkaColumns.upToKey(table.table().schema()),
+          (row, position) -> {
+            if (KafkaColumns.key(row) instanceof ByteBuffer key) {
+              Place place = placeOf(row, id, position);
+              requireOnePartition(place, batch.put(keyOf(key), place));
+            }
+            if (batch.size() >= BATCH_KEYS) {
+              addNew(batch);
+            }
+          });
     }
+    addNew(batch);
     endChanges(table);
   }
 
   /// Visits the places of those keys that have a row.
-  void find(List<ByteBuffer> keys, Consumer<Place> visitor) {
+  void find(Collection<ByteBuffer> keys, BiConsumer<ByteBuffer, Place> visitor) {
     // Java's multiGet would report a read error as a missing key.
     use(
         open -> {
-          var value = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
+          byte[] value = new byte[Place.BYTES];
           for (ByteBuffer key : keys) {
-            if (open.get(key.array(), value.array()) != RocksDB.NOT_FOUND) {
-              visitor.accept(new Place(value.getLong(0), value.getInt(Long.BYTES)));
+            if (open.get(key.array(), value) != RocksDB.NOT_FOUND) {
+              visitor.accept(key, Place.of(value));
             }
           }
           return true;
@@ -129,8 +168,7 @@ public final class KeyIndex implements AutoCloseable {
         open -> {
           try (RocksIterator entries = open.newIterator()) {
             for (entries.seekToFirst(); entries.isValid(); entries.next()) {
-              var value = ByteBuffer.wrap(entries.value());
-              visitor.accept(entries.key(), new Place(value.getLong(), value.getInt()));
+              visitor.accept(entries.key(), Place.of(entries.value()));
             }
             entries.status();
           }
@@ -148,7 +186,7 @@ public final class KeyIndex implements AutoCloseable {
 
   void put(StructLike row, long fileId, int position) {
     if (KafkaColumns.key(row) instanceof ByteBuffer key) {
-      put(keyOf(KafkaColumns.partition(row), key), new Place(fileId, position));
+      put(keyOf(key), placeOf(row, fileId, position));
     }
   }
 
@@ -196,14 +234,11 @@ public final class KeyIndex implements AutoCloseable {
     use(
         open -> {
           try (var batch = new WriteBatch()) {
-            var value = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
             for (Change each : changes) {
               if (each.place == null) {
                 batch.delete(each.key.array());
               } else {
-                batch.put(
-                    each.key.array(),
-                    value.clear().putLong(each.place.fileId).putInt(each.place.position).array());
+                batch.put(each.key.array(), each.place.bytes());
               }
             }
             open.write(shared(folder).writing, batch);
@@ -211,6 +246,27 @@ public final class KeyIndex implements AutoCloseable {
           return true;
         });
     changes.clear();
+  }
+
+  private void addNew(Map<ByteBuffer, Place> batch) {
+    find(batch.keySet(), (key, earlier) -> requireOnePartition(earlier, batch.get(key)));
+    batch.forEach(this::put);
+    writeChanges();
+    batch.clear();
+  }
+
+  private static void requireOnePartition(Place one, @Nullable Place other) {
+    if (other != null && one.partition != other.partition) {
+      throw new ToolFailure(
+          "a key has a row from partition %d and another from partition %d; 'tables rewrite' keeps the newest row of each key"
+              .formatted(one.partition, other.partition));
+    }
+  }
+
+  private static Place placeOf(StructLike row, long fileId, int position) {
+    KafkaColumns.Source source = requireNonNull(KafkaColumns.source(row));
+    return new Place(
+        fileId, position, source.partition(), requireNonNullElse(source.micros(), -1L));
   }
 
   private <T> T use(Use<T> use) {
@@ -226,8 +282,9 @@ public final class KeyIndex implements AutoCloseable {
     }
   }
 
+  /// The first word stands for the layout of the entries.
   private static byte[] version(PinnedTable table) {
-    return (table.table().uuid() + " " + table.snapshotId()).getBytes(UTF_8);
+    return ("2 " + table.table().uuid() + " " + table.snapshotId()).getBytes(UTF_8);
   }
 
   /// @param folder takes the native library, unless that is on `java.library.path`

@@ -11,7 +11,7 @@ public final class SortedEntries implements AutoCloseable {
 
   /// Takes an entry.
   public interface Visitor {
-    void visit(byte[] key, int kind, long value);
+    void visit(byte[] key, int kind, long value, long micros);
   }
 
   public SortedEntries(Path folder) {
@@ -20,7 +20,11 @@ public final class SortedEntries implements AutoCloseable {
   }
 
   public void put(byte[] key, int kind, long value) {
-    store.put(ByteBuffer.wrap(key), new KeyIndex.Place(value, kind));
+    put(key, kind, value, 0);
+  }
+
+  public void put(byte[] key, int kind, long value, long micros) {
+    store.put(ByteBuffer.wrap(key), new KeyIndex.Place(value, kind, 0, micros));
   }
 
   /// Makes the entries so far visible to [#contains].
@@ -30,13 +34,14 @@ public final class SortedEntries implements AutoCloseable {
 
   public boolean contains(byte[] key) {
     List<KeyIndex.Place> found = new ArrayList<>();
-    store.find(List.of(ByteBuffer.wrap(key)), found::add);
+    store.find(List.of(ByteBuffer.wrap(key)), (_, place) -> found.add(place));
     return !found.isEmpty();
   }
 
   /// In the order of their keys' unsigned bytes.
   public void forEach(Visitor visitor) {
-    store.forEach((key, place) -> visitor.visit(key, place.position(), place.fileId()));
+    store.forEach(
+        (key, place) -> visitor.visit(key, place.position(), place.fileId(), place.micros()));
   }
 
   @Override

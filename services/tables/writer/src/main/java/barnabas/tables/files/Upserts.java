@@ -20,14 +20,16 @@ import org.apache.iceberg.RowDelta;
 import org.apache.iceberg.deletes.PositionDelete;
 import org.apache.iceberg.deletes.PositionDeleteWriter;
 import org.apache.iceberg.parquet.Parquet;
-import org.jspecify.annotations.Nullable;
 
 /// The keys that one commit changes. Their earlier rows get position deletes, which all readers
-/// understand. Owned by one thread.
+/// understand.
+///
+/// Within a partition, a key's last record is its newest. A key moves to another partition when the
+/// topic grows, and the later timestamp then decides. Owned by one thread.
 public final class Upserts {
   private static final long HEAP_BYTES_MAX = 48 << 20;
-  private static final int KEY_HEAP_BYTES = 160;
-  private static final int ROW_HEAP_BYTES = 56;
+  private static final int KEY_HEAP_BYTES = 176;
+  private static final int ROW_HEAP_BYTES = 88;
 
   /// A data file's deletes are merged into one file if they are few, or in this many files.
   private static final int DELETE_FILES_MAX = 3;
@@ -38,33 +40,54 @@ public final class Upserts {
   private final KeyIndex index;
   private final Map<ByteBuffer, Newest> newest = new HashMap<>();
   private final List<Newest> replaced = new ArrayList<>();
+  private final boolean followsEnd;
+  private final Runnable onUnknownOrder;
   private long heapBytes;
 
   /// A key's newest record.
   private static final class Newest implements RowFiles.Placement {
-    /// Null for a delete.
-    private KeyIndex.@Nullable Place place;
+    private KeyIndex.Place place;
+
+    Newest(int partition, long micros) {
+      place = new KeyIndex.Place(0, -1, partition, micros);
+    }
 
     @Override
     public void placed(long fileId, int position) {
-      place = new KeyIndex.Place(fileId, position);
+      place = new KeyIndex.Place(fileId, position, place.partition(), place.micros());
     }
   }
 
-  public Upserts(PinnedTable table, KeyIndex index) {
+  /// @param followsEnd whether the table has read the whole topic before, so that all records have
+  ///   arrived after those of its rows
+  /// @param onUnknownOrder runs if a key's records in two partitions have equal timestamps, or the
+  ///   one that arrived later has the older timestamp
+  public Upserts(PinnedTable table, KeyIndex index, boolean followsEnd, Runnable onUnknownOrder) {
     this.table = table;
     this.index = index;
+    this.followsEnd = followsEnd;
+    this.onUnknownOrder = onUnknownOrder;
   }
 
-  /// Deletes a key's row.
+  /// Of two records of a key in different partitions, whether the first is the newer one.
+  public static boolean isNewer(int partition, long micros, int otherPartition, long otherMicros) {
+    return micros == otherMicros ? partition > otherPartition : micros > otherMicros;
+  }
+
+  /// Deletes a key's row, unless that is from a newer record.
   ///
-  /// @return for its new row, if there is one
-  public RowFiles.Placement replace(int partition, ByteBuffer key) {
-    var next = new Newest();
-    if (newest.put(KeyIndex.keyOf(partition, key), next) instanceof Newest before) {
+  /// @return for the record's row, if there is one
+  public RowFiles.Placement replace(int partition, long micros, ByteBuffer key) {
+    var next = new Newest(partition, micros);
+    ByteBuffer indexed = KeyIndex.keyOf(key);
+    Newest before = newest.putIfAbsent(indexed, next);
+    if (before == null) {
+      heapBytes += KEY_HEAP_BYTES;
+    } else if (replaces(next.place, before.place, false)) {
+      newest.put(indexed, next);
       replaced.add(before);
     } else {
-      heapBytes += KEY_HEAP_BYTES;
+      replaced.add(next);
     }
     heapBytes += ROW_HEAP_BYTES;
     return next;
@@ -75,19 +98,31 @@ public final class Upserts {
   }
 
   /// Changes the index only after the commit, so that a failure costs no rebuild.
-  public void commit(String position, List<DataFile> added) {
+  ///
+  /// @param isAtEnd false if an older record of a deleted key may still follow, so that the index
+  ///   must keep the deletion
+  public void commit(String position, List<DataFile> added, boolean isAtEnd) {
     index.follow(table);
     List<ByteBuffer> keys = newest.keySet().stream().sorted().toList();
     Map<Long, IntStream.Builder> deleted = new HashMap<>();
     Consumer<KeyIndex.Place> delete =
-        place ->
+        place -> {
+          if (place.hasRow()) {
             deleted.computeIfAbsent(place.fileId(), _ -> IntStream.builder()).add(place.position());
-    index.find(keys, delete);
-    for (Newest each : replaced) {
-      if (each.place != null) {
-        delete.accept(each.place);
-      }
-    }
+          }
+        };
+    index.find(
+        keys,
+        (key, stored) -> {
+          Newest next = requireNonNull(newest.get(key));
+          if (replaces(next.place, stored, followsEnd)) {
+            delete.accept(stored);
+          } else {
+            delete.accept(next.place);
+            next.place = stored;
+          }
+        });
+    replaced.forEach(each -> delete.accept(each.place));
     Predicate<StoredFile> touched = file -> deleted.containsKey(file.id());
     List<StoredFile> files = deleted.isEmpty() ? new ArrayList<>() : table.files(touched);
     added.stream()
@@ -112,8 +147,21 @@ public final class Upserts {
           return delta;
         });
     index.beginChanges();
-    keys.forEach(key -> index.put(key, requireNonNull(newest.get(key)).place));
+    for (ByteBuffer key : keys) {
+      KeyIndex.Place place = requireNonNull(newest.get(key)).place;
+      index.put(key, place.hasRow() || !isAtEnd ? place : null);
+    }
     index.endChanges(table);
+  }
+
+  private boolean replaces(KeyIndex.Place next, KeyIndex.Place before, boolean hasArrivedLater) {
+    if (next.partition() == before.partition()) {
+      return true;
+    } else if (next.micros() == before.micros()
+        || (hasArrivedLater && next.micros() < before.micros())) {
+      onUnknownOrder.run();
+    }
+    return isNewer(next.partition(), next.micros(), before.partition(), before.micros());
   }
 
   private void delete(StoredFile file, IntStream positions, RowDelta delta) {

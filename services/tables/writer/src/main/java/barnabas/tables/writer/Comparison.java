@@ -139,7 +139,7 @@ final class Comparison implements AutoCloseable {
   private void addRow(StructLike row, RowDigest digest) {
     ByteBuffer key = hasKeys ? KafkaColumns.key(row) : null;
     if (KafkaColumns.source(row) instanceof KafkaColumns.Source source) {
-      add(source.partition(), key, source.offset(), Verdicts.Kind.ROW, digest.of(row));
+      add(source, key, Verdicts.Kind.ROW, digest.of(row));
     } else {
       verdicts.differ("a row names no record");
     }
@@ -154,8 +154,12 @@ final class Comparison implements AutoCloseable {
 
   /// @param key null if the offset identifies the row
   private void add(
-      int partition, @Nullable ByteBuffer key, long offset, Verdicts.Kind kind, long hash) {
-    entries.put(Verdicts.entryKey(partition, key, offset, sequence++), kind.ordinal(), hash);
+      KafkaColumns.Source source, @Nullable ByteBuffer key, Verdicts.Kind kind, long hash) {
+    entries.put(
+        Verdicts.entryKey(source.partition(), key, source.offset(), sequence++),
+        kind.ordinal(),
+        hash,
+        requireNonNullElse(source.micros(), -1L));
   }
 
   private static byte[] errorKey(int partition, long offset) {
@@ -173,16 +177,16 @@ final class Comparison implements AutoCloseable {
         return;
       }
       boolean isError = !isLater && hasErrors && entries.contains(errorKey(partition, offset));
+      var source = new KafkaColumns.Source(partition, offset, KafkaColumns.micros(record));
       for (RowMapper mapper : mappers) {
         RowMapper.Mapped mapped = mapper.map(partition, record);
         ByteBuffer key = mapped.key();
         if (isLater) {
-          Comparison.this.add(partition, key, offset, Verdicts.Kind.LATER, 0);
+          Comparison.this.add(source, key, Verdicts.Kind.LATER, 0);
           return;
         }
         if (mapped.row() instanceof Row row) {
-          Comparison.this.add(
-              partition, key, offset, Verdicts.Kind.RECORD, digests.of(mapped.schema(), row));
+          Comparison.this.add(source, key, Verdicts.Kind.RECORD, digests.of(mapped.schema(), row));
         }
         boolean mayBeRejected = mapped.failure() != null || mapped.inexactness() != null;
         if (mayBeRejected || mapped.row() == null) {
@@ -190,7 +194,7 @@ final class Comparison implements AutoCloseable {
               !mayBeRejected
                   ? Verdicts.Kind.TOMBSTONE
                   : isError ? Verdicts.Kind.REJECTED : Verdicts.Kind.LOST;
-          Comparison.this.add(partition, key, offset, kind, 0);
+          Comparison.this.add(source, key, kind, 0);
         }
       }
     }

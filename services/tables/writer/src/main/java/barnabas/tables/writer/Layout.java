@@ -100,7 +100,7 @@ record Layout(Mode mode, boolean decodes) {
                     : Mode.APPEND;
     boolean decodes =
         config.format().equals("auto")
-            ? sample.hasSchema || reader.hasSubject()
+            ? sample.hasSchema || reader.hasSubject(false)
             : config.format().equals("schema");
     return new Layout(mode, decodes);
   }

@@ -197,7 +197,10 @@ final class Preview {
         }
       }
     }
-    if (warning != null) {
+    if (warning != null && !config.namesTimestampUnit()) {
+      throw new ToolFailure(
+          warning + "; choose it with --timestamp-unit seconds, millis, micros or nanos");
+    } else if (warning != null) {
       warnings.add(warning);
     }
     for (TableStatus.Reason reason : rejections.reasons().stream().limit(REASONS_MAX).toList()) {

@@ -149,6 +149,12 @@ final class RowMapper {
     var report = new ReadReport();
     var change = new Change();
     boolean hasKeys = mode != Layout.Mode.APPEND;
+    if (BoundedRecords.skipReason(record.headers()) != null) {
+      losses.blockUnlessAccepted(
+          "size " + partition + " " + record.offset(),
+          "the record at offset %d of partition %d is too large even for the error table; copy it from the topic, since resuming keeps only its key"
+              .formatted(record.offset(), partition));
+    }
     String failure = attemptOrBlock(record, change, report, () -> decode(record, change));
     if (failure != null && hasKeys && !change.isKeyRead && record.key() != null) {
       decodeOnlyKey(record, change);
@@ -156,7 +162,8 @@ final class RowMapper {
     if (change.truncates) {
       losses.blockUnlessAccepted(
           "truncation " + partition + " " + record.offset(),
-          "the source table was truncated, but this table keeps its rows");
+          "the source table was truncated at offset %d of partition %d, and resuming keeps the earlier rows; to remove them, delete the topic's records up to that one, and run 'tables rewrite --drop-rows'"
+              .formatted(record.offset(), partition));
     } else if (hasKeys) {
       requireFittingSchema(change, failure);
     }

@@ -2,9 +2,9 @@ package barnabas.tables.writer;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.record.Record;
+import barnabas.tables.columns.KafkaColumns;
 import barnabas.tables.columns.Row;
 import barnabas.tables.columns.SchemaMerge;
-import barnabas.tables.files.KeyIndex;
 import barnabas.tables.files.PinnedTable;
 import barnabas.tables.files.RowFiles;
 import barnabas.tables.files.Upserts;
@@ -23,24 +23,31 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
   private final ErrorTable errors;
   private final TableConfig config;
   private final RowMapper mapper;
+  private final Losses losses;
+  private final @Nullable KeySchemaIds keyIds;
   private final RowFiles rows;
   private final @Nullable Upserts upserts;
   private int schemaChanges;
   private @Nullable String warning;
 
-  /// @param index null for a table without keys
+  /// @param upserts null for a table without keys
+  /// @param keyIds null unless keys are compared by their bytes
   RowSink(
       PinnedTable table,
       ErrorTable errors,
-      @Nullable KeyIndex index,
+      @Nullable Upserts upserts,
       TableConfig config,
-      RowMapper mapper) {
+      RowMapper mapper,
+      Losses losses,
+      @Nullable KeySchemaIds keyIds) {
+    this.losses = losses;
+    this.keyIds = keyIds;
     this.table = table;
     this.errors = errors;
     this.config = config;
     this.mapper = mapper;
     rows = new RowFiles(table);
-    upserts = index == null ? null : new Upserts(table, index);
+    this.upserts = upserts;
     mapper.useColumns(rows.schema(), table.metadata().lastColumnId());
   }
 
@@ -53,11 +60,20 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
     if (reason == null && mapped.row() != null && mapped.schema() != rows.schema()) {
       requireReadableByRelease04(mapped.schema());
     }
+    if (reason == null && mapped.warning() != null && !config.namesTimestampUnit()) {
+      losses.blockUnlessEverAccepted(
+          "unit",
+          mapped.warning()
+              + ", as does 'tables create --timestamp-unit'; resuming keeps milliseconds");
+    }
+    if (keyIds != null && mapped.key() instanceof ByteBuffer key) {
+      keyIds.requireSame(key);
+    }
     // Also a rejected record outdates its key's row, which a table that starts after compaction
     // would lack.
     RowFiles.Placement placement =
         upserts != null && mapped.key() instanceof ByteBuffer key
-            ? upserts.replace(partition, key)
+            ? upserts.replace(partition, KafkaColumns.micros(record), key)
             : RowFiles.Placement.NONE;
     if (reason != null) {
       errors.add(partition, record, reason, mapped.heapBytes());
@@ -96,12 +112,12 @@ final class RowSink implements TopicReader.Sink, AutoCloseable {
         || (upserts != null && upserts.isFull());
   }
 
-  void commit(Position position) {
+  void commit(Position position, boolean isAtEnd) {
     List<DataFile> files = rows.flush();
     if (upserts == null) {
       table.append(position.text(), files);
     } else {
-      upserts.commit(position.text(), files);
+      upserts.commit(position.text(), files, isAtEnd);
     }
   }
 

@@ -57,6 +57,11 @@ record TableConfig(String topic, Map<String, String> values, long erasureMsMin) 
     return text(JsonColumns.CONFIG);
   }
 
+  /// Whether the user has chosen the unit of timestamps, even if that is the default.
+  boolean namesTimestampUnit() {
+    return values.containsKey("iceberg.json.timestamp.unit");
+  }
+
   boolean isMaintained() {
     return !word("iceberg.maintenance.enable").equals("false");
   }

@@ -13,6 +13,7 @@ import barnabas.tables.files.Cleanup;
 import barnabas.tables.files.KeyIndex;
 import barnabas.tables.files.Merges;
 import barnabas.tables.files.PinnedTable;
+import barnabas.tables.files.Upserts;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +93,9 @@ final class TableWriter implements AutoCloseable {
 
   /// Whether the last round has left work of [ChangeKeys#learnInherited].
   private boolean isLearning;
+
+  /// Whether the last round has read all records that the topic had.
+  private boolean wasAtEnd;
 
   private int maintainedSchemaId;
   private long maintainedMs;
@@ -206,6 +210,7 @@ final class TableWriter implements AutoCloseable {
       reports.changeTable(isStaged());
       lastConfig = null;
       checkedEpochs = List.of();
+      wasAtEnd = false;
       maintenanceFailure = "";
     }
   }
@@ -233,6 +238,7 @@ final class TableWriter implements AutoCloseable {
           .forEach(PinnedTable::adoptVersionedNames);
       reports.measure(table, errors.table());
       TopicReader read = write(config, bounds, table, errors, reader);
+      wasAtEnd = read.isAtEnd();
       reports.measure(table, errors.table());
       commitGroup(config, bounds, read);
       boolean maintained = maintainIfDue(config, table, errors);
@@ -289,9 +295,6 @@ final class TableWriter implements AutoCloseable {
     }
     boolean hasKeys = layout.mode() != Layout.Mode.APPEND;
     boolean hasRows = table.total("total-records") > 0;
-    if (hasKeys && hasRows) {
-      requireSamePartitions(from, bounds, losses);
-    }
     read.guardAgainstCompaction(layout.mode(), hasRows, firstLoad);
     Position begin = read.position(0, Map.of());
     errors.skipKnown(begin);
@@ -304,7 +307,11 @@ final class TableWriter implements AutoCloseable {
     }
     Reading.of(config, layout).storeIn(table);
     var mapper = new RowMapper(layout.mode(), layout.decodes(), reader, keys, losses);
-    try (var sink = new RowSink(table, errors, hasKeys ? index : null, config, mapper)) {
+    Upserts upserts =
+        hasKeys ? new Upserts(table, index, wasAtEnd, () -> requireKnownOrder(losses)) : null;
+    KeySchemaIds keyIds =
+        layout.mode() == Layout.Mode.UPSERT ? new KeySchemaIds(table, reader, losses) : null;
+    try (var sink = new RowSink(table, errors, upserts, config, mapper, losses, keyIds)) {
       TopicReader.Sink target =
           hasKeys || !begin.rewound()
               ? sink
@@ -322,7 +329,7 @@ final class TableWriter implements AutoCloseable {
       TopicReader read, Position from, boolean isForeign, RowSink sink, ErrorTable errors) {
     Position next = read.position(read.isAtEnd() ? roundMs : from.completeMs(), errors.flush());
     if (isForeign || !next.repeats(from)) {
-      sink.commit(next);
+      sink.commit(next, read.isAtEnd());
     }
     reports.noteWarning(sink.warning());
   }
@@ -357,11 +364,10 @@ final class TableWriter implements AutoCloseable {
     }
   }
 
-  private static void requireSamePartitions(Position from, TopicBounds bounds, Losses losses) {
-    if (from.offsets().size() != bounds.partitionCount()) {
-      losses.blockUnlessAccepted(
-          "partitions", "the topic has new partitions, so a key that moves would get a second row");
-    }
+  private static void requireKnownOrder(Losses losses) {
+    losses.blockUnlessEverAccepted(
+        "order",
+        "the order of a key's records in two partitions is not known: their timestamps are equal, or the later record has the older one; resuming keeps the row with the later timestamp, or else that of the higher partition, for all keys");
   }
 
   /// @return whether no work is left

@@ -4,23 +4,23 @@ import barnabas.client.TopicPartition;
 import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.files.KeyIndex;
 import barnabas.tables.files.SortedEntries;
+import barnabas.tables.files.Upserts;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Judges the sorted entries of a [Comparison]. A *group* has the entries of one key, or of one
-/// offset, and must have the row of its newest record and no other. Owned by one thread.
+/// Judges the sorted entries of a [Comparison]. A *group* has the entries of one key in one
+/// partition, or of one offset. A key's newest group must have the row of its newest record, and
+/// the key must have no other row. Owned by one thread.
 final class Verdicts {
   private static final int EXAMPLES_MAX = 10;
 
-  /// An entry's key ends with its offset and a sequence number.
-  private static final int SUFFIX_BYTES = 2 * Long.BYTES;
+  /// An entry's key ends with its partition, its offset and a sequence number.
+  private static final int SUFFIX_BYTES = Integer.BYTES + 2 * Long.BYTES;
 
   private final String topic;
   private final boolean hasKeys;
@@ -50,6 +50,11 @@ final class Verdicts {
 
   private static final class Group {
     private final byte[] key;
+    private final int partition;
+
+    /// Of its newest record or row.
+    private long micros = Long.MIN_VALUE;
+
     private long rowCount;
     private long rowOffset;
     private long rowHash;
@@ -63,14 +68,24 @@ final class Verdicts {
 
     Group(byte[] key) {
       this.key = key;
+      partition = partitionOf(key);
     }
 
-    boolean has(byte[] other) {
+    static int partitionOf(byte[] key) {
+      return ByteBuffer.wrap(key).getInt(key.length - SUFFIX_BYTES);
+    }
+
+    Group newer(Group other) {
+      return Upserts.isNewer(partition, micros, other.partition, other.micros) ? this : other;
+    }
+
+    boolean hasKeyOf(byte[] other) {
       return Arrays.equals(
           key, 0, key.length - SUFFIX_BYTES, other, 0, other.length - SUFFIX_BYTES);
     }
 
-    void add(long offset, Kind kind, long hash) {
+    void add(long offset, Kind kind, long hash, long entryMicros) {
+      micros = kind == Kind.LATER ? micros : entryMicros;
       switch (kind) {
         case ROW -> {
           rowCount++;
@@ -107,12 +122,15 @@ final class Verdicts {
   static byte[] entryKey(int partition, @Nullable ByteBuffer key, long offset, long sequence) {
     ByteBuffer group =
         key == null
-            ? ByteBuffer.allocate(Long.BYTES).putLong(0, offset)
-            : KeyIndex.keyOf(partition, key);
-    return ByteBuffer.allocate(Integer.BYTES + 1 + group.remaining() + SUFFIX_BYTES)
-        .putInt(partition)
+            ? ByteBuffer.allocate(Integer.BYTES + Long.BYTES)
+                .putInt(partition)
+                .putLong(offset)
+                .flip()
+            : KeyIndex.keyOf(key);
+    return ByteBuffer.allocate(1 + group.remaining() + SUFFIX_BYTES)
         .put((byte) (key == null ? 0 : group.remaining()))
         .put(group)
+        .putInt(partition)
         .putLong(offset)
         .putLong(sequence)
         .array();
@@ -121,19 +139,22 @@ final class Verdicts {
   /// @param bounds the topic's, after its records were read
   TableStatus.Verification judge(
       SortedEntries entries, TopicBounds bounds, long uncompared, String token) {
-    Deque<Group> open = new ArrayDeque<>();
+    List<Group> open = new ArrayList<>();
     entries.forEach(
-        (key, kind, hash) -> {
-          if (!open.isEmpty() && !open.getFirst().has(key)) {
-            judge(open.removeFirst(), bounds);
+        (key, kind, hash, micros) -> {
+          if (!open.isEmpty() && !open.getFirst().hasKeyOf(key)) {
+            judge(open, bounds);
+            open.clear();
           }
-          if (open.isEmpty()) {
+          if (open.isEmpty() || open.getLast().partition != Group.partitionOf(key)) {
             open.add(new Group(key));
           }
-          long offset = ByteBuffer.wrap(key).getLong(key.length - SUFFIX_BYTES);
-          open.getFirst().add(offset, Kind.values()[kind], hash);
+          long offset = ByteBuffer.wrap(key).getLong(key.length - 2 * Long.BYTES);
+          open.getLast().add(offset, Kind.values()[kind], hash, micros);
         });
-    open.forEach(last -> judge(last, bounds));
+    if (!open.isEmpty()) {
+      judge(open, bounds);
+    }
     return new TableStatus.Verification(
         token, rows, errors, unchecked, uncompared, differences, List.copyOf(examples), "");
   }
@@ -150,8 +171,22 @@ final class Verdicts {
     }
   }
 
+  private void judge(List<Group> ofKey, TopicBounds bounds) {
+    Group newest = ofKey.stream().reduce(Group::newer).orElseThrow();
+    for (Group each : ofKey) {
+      newest.hasLaterRecord |= each.hasLaterRecord;
+      if (each.partition != newest.partition && each.rowCount > 0) {
+        differ(
+            "offset %d of %s: its row is outdated by a record of partition %d"
+                .formatted(
+                    each.rowOffset, new TopicPartition(topic, each.partition), newest.partition));
+      }
+    }
+    judge(newest, bounds);
+  }
+
   private void judge(Group group, TopicBounds bounds) {
-    var partition = new TopicPartition(topic, ByteBuffer.wrap(group.key).getInt());
+    var partition = new TopicPartition(topic, group.partition);
     long offset = group.rowCount > 0 ? group.rowOffset : group.recordOffset;
     String fault =
         group.rowCount > 1

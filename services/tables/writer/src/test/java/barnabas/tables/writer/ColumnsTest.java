@@ -3,7 +3,10 @@ package barnabas.tables.writer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.client.TopicPartition;
+import barnabas.schemas.client.RegistryClient;
 import barnabas.schemas.format.SchemaType;
+import barnabas.tables.catalog.Inspection;
 import barnabas.tables.catalog.TableStatus;
 import barnabas.tables.catalog.WriterOptions;
 import java.io.IOException;
@@ -11,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -274,7 +278,8 @@ class ColumnsTest {
     topic.sendBytes(null, new byte[9 << 20]);
     topic.send(SchemaType.JSON, wide.apply(1), "{'f0':1}");
 
-    assertThat(topic.write().rows()).containsExactly("1");
+    topic.resume("too large even for the error table");
+    assertThat(topic.rows()).containsExactly("1");
     assertThat(topic.reasons())
         .hasSize(6)
         .asString()
@@ -402,16 +407,17 @@ class ColumnsTest {
   }
 
   @Test
-  void aTruncationInTheFirstRoundAndNewPartitionsBlockATableOfChanges() {
-    var truncated = rig.topic();
-    var grown = rig.topic();
-    change(truncated, "int32", 1, "c", "a");
-    change(truncated, "int32", 0, "t", null);
-    change(grown, "int32", 1, "c", "a");
-    rig.admin.growTopic(grown.write().name, 3).join();
+  void aTruncationInTheFirstRoundBlocksATableUntilItIsWrittenAgainFromThere() {
+    var topic = rig.topic();
+    change(topic, "int32", 1, "c", "a");
+    change(topic, "int32", 0, "t", null);
+    change(topic, "int32", 2, "c", "b");
+    assertThat(topic.run(topic.writer).reason()).contains("truncated at offset 1 of partition 0");
 
-    assertThat(truncated.run(truncated.writer).reason()).contains("truncated");
-    assertThat(grown.run(grown.writer).reason()).contains("new partitions");
+    rig.admin.deleteRecords(Map.of(new TopicPartition(topic.name, 0), 2L)).join();
+    topic.change(null, Inspection.Inference.NEVER, true);
+
+    assertThat(topic.write().rows()).singleElement().asString().endsWith("b");
   }
 
   @Test
@@ -423,6 +429,25 @@ class ColumnsTest {
     assertThat(topic.run(topic.writer).reason())
         .endsWith(
             "iceberg.json.columns: expected names and types such as 'page STRING, `from` INT', with backticks around reserved words, not 'a INT b INT'");
+  }
+
+  @Test
+  void aKeyWithAnotherSchemaIdBlocksAnUpsertUnlessItOnlyLooksSo() {
+    var framed = rig.topic("iceberg.mode=upsert");
+    var plain = rig.topic("iceberg.mode=upsert");
+    new RegistryClient(rig.context.registry())
+        .register(
+            framed.name + "-key",
+            RegistryClient.request(SchemaType.AVRO, "\"int\"", List.of()),
+            false);
+
+    for (var topic : List.of(framed, plain)) {
+      topic.send("\0\0\0\0\1k", "a");
+      topic.write().send("\0\0\0\0\2k", "b");
+    }
+
+    framed.resume("a key has the schema with id 2");
+    assertThat(plain.write().rows()).containsExactly("a", "b");
   }
 
   private static void change(

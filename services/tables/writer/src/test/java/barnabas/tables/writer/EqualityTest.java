@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.schemas.format.SchemaType;
+import barnabas.tables.catalog.Inspection;
 import barnabas.testkit.Barnabas;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -14,7 +15,10 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.avro.file.DataFileReader;
 import org.apache.avro.generic.GenericDatumReader;
@@ -24,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Examples of the ways in which a table could differ from its topic. [TableModelTest] draws their
 /// combinations, and [TableMutants] shows that each safeguard is needed.
@@ -105,7 +111,7 @@ class EqualityTest {
   }
 
   @Test
-  void newPartitionsAndPurgedTombstonesAreNamedEach() {
+  void purgedTombstonesBlockATableThatHasCaughtUp() {
     var topic = rig.topic("iceberg.mode=upsert");
     var log = new ModelTopic(rig, topic);
     topic.send("deleted", "a");
@@ -115,7 +121,7 @@ class EqualityTest {
     log.grow();
     log.compactTo(0, 1);
 
-    topic.resume("new partitions", "compaction may have removed tombstones");
+    topic.resume("compaction may have removed tombstones");
     assertThat(topic.verify().examples())
         .containsExactly(
             "offset 0 of t0-0: it has a row, but the topic no longer has it, as after a tombstone");
@@ -312,7 +318,60 @@ class EqualityTest {
             "offset 0 of t0-0: it has 2 rows", "offset 2 of t0-0: its row has other values");
   }
 
-  /// Three changes of the schema end the first round.
+  /// Three changes of the schema end the first round. Each key moves once or more, and the rounds
+  /// end at random records.
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aKeyThatMovesToAnotherPartitionHasOneRow(long seed) {
+    var random = new Random(seed);
+    var topic = rig.topic("iceberg.mode=upsert");
+    Map<String, String> expected = new HashMap<>();
+    int partitionCount = 2;
+
+    for (int i = 0; i < 60; i++) {
+      if (i == 20 || i == 40) {
+        rig.admin.growTopic(topic.name, ++partitionCount).join();
+      }
+      int id = random.nextInt(12);
+      String value = random.nextInt(4) == 0 ? null : "v" + i;
+      expected.compute("k" + id, (_, _) -> value);
+      send(topic, id % partitionCount, 1_000 + i, "k" + id, value);
+      if (random.nextInt(12) == 0) {
+        topic.write();
+      }
+    }
+
+    assertThat(topic.write().rows()).containsExactlyInAnyOrderElementsOf(expected.values());
+    assertThat(topic.verify().examples()).isEmpty();
+    topic.change(null, Inspection.Inference.NEVER, true);
+    assertThat(topic.write().rows()).containsExactlyInAnyOrderElementsOf(expected.values());
+    assertThat(topic.verify().examples()).isEmpty();
+  }
+
+  @Test
+  void aKeyWhoseRecordsHaveNoKnownOrderBlocksTheTable() {
+    var equal = rig.topic("iceberg.mode=upsert");
+    var late = rig.topic("iceberg.mode=upsert");
+    send(equal, 0, 5, "k", "a");
+    send(equal, 1, 5, "k", "b");
+    send(late, 0, 5, "k", "a");
+    send(late.write(), 1, 4, "k", "b");
+
+    equal.resume("the order of a key's records");
+    late.resume("the order of a key's records");
+
+    assertThat(equal.rows()).containsExactly("b");
+    assertThat(late.rows()).containsExactly("a");
+    assertThat(List.of(equal, late)).allMatch(each -> each.verify().examples().isEmpty());
+  }
+
+  private void send(TableRig.Topic topic, int partition, long timeMs, String key, String value) {
+    byte[] bytes = value == null ? null : value.getBytes(UTF_8);
+    try (var producer = rig.cluster.producer(Map.of("linger.ms", "0"))) {
+      producer.send(topic.record(partition, timeMs, key, bytes)).join();
+    }
+  }
+
   private TableRig.Topic purgeDuringFirstLoad() {
     var topic = rig.topic("iceberg.mode=upsert");
     var log = new ModelTopic(rig, topic);

@@ -158,9 +158,11 @@ class ExactlyOnceTest {
   void resumingInAnotherLeaderEpochAcceptsNoOtherLoss() {
     var topic = restored(1, "iceberg.mode=upsert");
 
+    topic.send("huge", "x".repeat(9 << 20));
+
     topic.configs.put("iceberg.resume", topic.run(topic.writer).resumeToken());
 
-    topic.resume("new partitions");
+    topic.resume("too large");
   }
 
   @Test
@@ -385,7 +387,8 @@ class ExactlyOnceTest {
     topic.send("bad", "{'n':1.5}");
     topic.send("huge", "x".repeat(9 << 20));
 
-    assertThat(topic.write().rows()).hasSize(1);
+    topic.resume("too large even for the error table");
+    assertThat(topic.rows()).hasSize(1);
     assertThat(topic.errors()).hasSize(2);
   }
 

@@ -214,7 +214,7 @@ class InspectorTest {
     assertThat(errors.records().rows())
         .singleElement()
         .asString()
-        .contains("6", "0xff", "not JSON");
+        .contains("6", "0xff", "Invalid JSON");
   }
 
   private static TableRig.Topic topicWith(String... values) {

@@ -55,10 +55,6 @@ final class ModelTopic {
     return history.stream().map(List::copyOf).toList();
   }
 
-  int partitionCount() {
-    return partitionCount;
-  }
-
   void send(Sent record) {
     long offset = history.get(record.partition()).size();
     var sent =

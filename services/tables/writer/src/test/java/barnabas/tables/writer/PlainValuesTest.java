@@ -2,29 +2,42 @@ package barnabas.tables.writer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
+import barnabas.record.Record;
 import barnabas.schemas.Schemas;
+import barnabas.schemas.data.ReadReport;
 import barnabas.schemas.format.InvalidPayloadException;
 import barnabas.schemas.format.PayloadCodec;
 import barnabas.schemas.format.SchemaSource;
 import barnabas.schemas.format.SchemaType;
 import barnabas.sql.format.Codecs;
 import barnabas.sql.format.Format;
+import barnabas.sql.syntax.Parser;
+import barnabas.sql.syntax.Statement;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
+import barnabas.tables.catalog.Inspection;
+import barnabas.tables.catalog.TableStatus;
+import barnabas.tables.columns.RecordReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -206,16 +219,116 @@ class PlainValuesTest {
   }
 
   @Test
-  void aTableWarnsOfJanuary1970UntilTheUnitIsSet() {
+  void secondsThatWouldBeJanuary1970NeedAUnit() {
     var topic = rig.topic("iceberg.json.columns=v TIMESTAMP");
     topic.send(null, "{'v':1766224800}");
-    assertThat(topic.write().writer.status().warning()).contains("January 1970", "timestamp.unit");
+    assertThatThrownBy(() -> topic.change(null, Inspection.Inference.NEVER, false))
+        .hasMessageContaining("--timestamp-unit");
+    assertThat(topic.run(topic.writer).state()).isEqualTo(TableStatus.State.BLOCKED);
 
     topic.configs.put("iceberg.json.timestamp.unit", "seconds");
+
+    assertThat(topic.write().rows()).containsExactly("2025-12-20T10:00Z");
+    assertThat(topic.writer.status().warning()).isNull();
+  }
+
+  @Test
+  void aTableWarnsOfJanuary1970InAUnitThatWasChosen() {
+    var topic = rig.topic("iceberg.json.columns=v TIMESTAMP", "iceberg.json.timestamp.unit=millis");
+
     topic.send(null, "{'v':1766224800}");
 
-    assertThat(topic.write().rows()).endsWith("2025-12-20T10:00Z");
-    assertThat(topic.writer.status().warning()).isNull();
+    assertThat(topic.write().writer.status().warning()).contains("January 1970", "timestamp.unit");
+  }
+
+  /// A table never rounds, so the values are those that fit exactly, or not at all.
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void sqlAndATableReadTheSameJson(long seed) {
+    var random = new Random(seed);
+    String list = "`pod` STRING, `n` BIGINT, `ok` BOOLEAN, `x` DOUBLE, `tags` MAP<STRING, STRING>";
+    var type =
+        (Statement.CreateType) Parser.parse("CREATE TYPE t AS STRUCT<" + list + ">", Map.of());
+    var sql = Codecs.of(new Format("JSON", ',', true), ((SqlType.Struct) type.type()).fields());
+    var table = new RecordReader("t", null, list, ChronoUnit.MILLIS);
+    int readCount = 0;
+
+    for (int i = 0; i < 3_000; i++) {
+      byte[] json = mutated(random, jsonObject(random, 0).replace('\'', '"'));
+      List<Object> read = new ArrayList<>();
+      String bySql;
+      try {
+        bySql = Arrays.toString(sql.read(ByteBuffer.wrap(json)));
+        readCount++;
+      } catch (SqlRefusal _) {
+        bySql = "-";
+      }
+      var record = new Record(0, 0, null, ByteBuffer.wrap(json), List.of());
+      String failure =
+          RowMapper.attempt(
+              record, new ReadReport(), () -> read.add(table.read(record, false).value()));
+
+      assertThat(failure == null ? Arrays.toString((Object[]) read.getFirst()) : "-")
+          .as("%s: %s", new String(json, UTF_8), failure)
+          .isEqualTo(bySql);
+    }
+    assertThat(readCount).isBetween(500, 2_500);
+  }
+
+  @Test
+  void aRepeatedNameGivesItsLastValueAndKeepsTheRecord() {
+    var topic = rig.topic();
+    topic.send(null, "{'pod':'a','pod':'b'}");
+    topic.change(null, Inspection.Inference.ALWAYS, false);
+    topic.send(null, "{'pod':{'x':1,'x':2}}");
+
+    assertThat(topic.write().rows()).containsExactly("b", "{\"x\":2}");
+    assertThat(TableRig.read(topic.table())).allMatch(row -> TableRig.kafka(row, "value") != null);
+  }
+
+  private static String jsonObject(Random random, int depth) {
+    List<String> names =
+        List.of("pod", "Pod", "POD", "n", "N", "ok", "x", "tags", "other", "p\\u006fd");
+    List<String> values =
+        List.of(
+            "'a'",
+            "'é\\n'",
+            "'7'",
+            "' 7 '",
+            "'true'",
+            "'NaN'",
+            "7",
+            "-0",
+            "-0.0",
+            "1e2",
+            "7.00",
+            "true",
+            "null",
+            "[1E2, {}]",
+            "{}");
+    return Stream.generate(
+            () ->
+                "'%s': %s"
+                    .formatted(
+                        names.get(random.nextInt(names.size())),
+                        depth < 2 && random.nextInt(6) == 0
+                            ? jsonObject(random, depth + 1)
+                            : values.get(random.nextInt(values.size()))))
+        .limit(random.nextInt(5))
+        .collect(Collectors.joining(",", "{", "}"));
+  }
+
+  private static byte[] mutated(Random random, String json) {
+    return switch (random.nextInt(20)) {
+      case 0 -> ("\uFEFF" + json).getBytes(UTF_8);
+      case 1 -> json.getBytes(StandardCharsets.UTF_16LE);
+      case 2 -> json.getBytes(StandardCharsets.ISO_8859_1);
+      case 3 -> (json + json).getBytes(UTF_8);
+      case 4 -> json.substring(0, random.nextInt(json.length())).getBytes(UTF_8);
+      case 5 -> json.replace("[", "[".repeat(150)).replace("]", "]".repeat(150)).getBytes(UTF_8);
+      case 6 -> json.replace("[", "[".repeat(250)).replace("]", "]".repeat(250)).getBytes(UTF_8);
+      default -> json.getBytes(UTF_8);
+    };
   }
 
   private static String produced(SchemaType type, String schema, Case given) {

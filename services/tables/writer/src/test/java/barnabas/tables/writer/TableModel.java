@@ -43,8 +43,7 @@ final class TableModel {
   private final List<ModelTopic.Backup> backups = new ArrayList<>();
   private final Map<Long, State> snapshots = new HashMap<>();
   private final Set<Long> staged = new HashSet<>();
-  private State state = new State(List.of(), List.of(List.of(), List.of()), 2);
-  private int writtenPartitionCount;
+  private State state = new State(List.of(), List.of(List.of(), List.of()));
   private boolean hasStarted;
 
   /// Whether another engine has done more than to rewrite files, since the last run.
@@ -63,7 +62,6 @@ final class TableModel {
   private enum Loss {
     RETENTION("were deleted before"),
     COMPACTION("compaction"),
-    PARTITIONS("new partitions"),
     RESTORE("restored to an earlier point"),
     KEYS("key schema"),
     ENGINE("another engine");
@@ -79,10 +77,9 @@ final class TableModel {
   ///
   /// @param read for each partition, the records before its position
   /// @param lacking the rows that another engine has deleted
-  private record State(
-      List<Sent> rows, List<List<Sent>> read, int partitionCount, List<Sent> lacking) {
-    State(List<Sent> rows, List<List<Sent>> read, int partitionCount) {
-      this(rows, read, partitionCount, List.of());
+  private record State(List<Sent> rows, List<List<Sent>> read, List<Sent> lacking) {
+    State(List<Sent> rows, List<List<Sent>> read) {
+      this(rows, read, List.of());
     }
   }
 
@@ -154,7 +151,7 @@ final class TableModel {
     if (!hasKeys && !before.stream().allMatch(each -> present.contains(each.serial()))) {
       assertThat(blocks).as("the dropped rows are named").contains("is ready, but lacks");
     }
-    state = new State(List.of(), List.of(List.of(), List.of()), topic.partitionCount());
+    state = new State(List.of(), List.of(List.of(), List.of()));
     hasStarted = isChanged = isCut = wasRewound = false;
     snapshots.clear();
     staged.clear();
@@ -205,7 +202,7 @@ final class TableModel {
       List<Sent> left = rows();
       List<Sent> lacking = new ArrayList<>(state.lacking);
       state.rows.stream().filter(each -> !left.contains(each)).forEach(lacking::add);
-      state = new State(left, state.read, state.partitionCount, lacking);
+      state = new State(left, state.read, lacking);
       isChanged = true;
     } else if (kind == 1 && !files.isEmpty()) {
       other.newDelete().deleteFile(files.getFirst()).commit();
@@ -295,8 +292,7 @@ final class TableModel {
     assertThat(table.errors().stream().map(this::source).toList())
         .doesNotHaveDuplicates()
         .allMatch(Sent::isBad);
-    state = new State(rows, history, topic.partitionCount());
-    writtenPartitionCount = topic.partitionCount();
+    state = new State(rows, history);
     hasStarted = true;
     isChanged = false;
     isCut = false;
@@ -351,10 +347,6 @@ final class TableModel {
     }
     if (!unread.stream().allMatch(isPresent)) {
       possible.add(Loss.COMPACTION);
-    }
-    if (hasKeys && state.partitionCount != topic.partitionCount()) {
-      boolean wasAccepted = isCut && writtenPartitionCount == topic.partitionCount();
-      (state.rows.isEmpty() || wasAccepted ? possible : certain).add(Loss.PARTITIONS);
     }
     if (isCut) {
       predictWithoutPosition(isPresent, certain, possible);
