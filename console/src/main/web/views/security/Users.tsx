@@ -107,7 +107,7 @@ function RemoveUser({ user }: { user: string }) {
   return (
     <FormDialog title="Remove user" action="Remove user" confirm={user} onSubmit={remove}>
       <p>
-        <b>{user}</b> can no longer log in. The user's ACLs remain.
+        <b>{user}</b> can no longer log in. The ACLs that allow the user something are removed too.
       </p>
     </FormDialog>
   );

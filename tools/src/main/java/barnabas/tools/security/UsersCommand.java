@@ -4,11 +4,10 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.security.ClusterUsers;
+import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.auth.Scram;
 import barnabas.auth.Secret;
-import barnabas.client.UserAdmin;
-import barnabas.client.UserAdmin.Credential;
 import barnabas.security.pki.KeyFiles;
 import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ClientProperties;
@@ -93,24 +92,25 @@ public record UsersCommand(Terminal terminal) {
   }
 
   @Command(
-      description = "Removes a user, and closes its connections. Its ACLs remain.",
+      description = "Removes a user with its ALLOW ACLs, and closes its connections.",
       footer = "  ./barnabas users remove alice")
   void remove(
       @Mixin ChangeOptions here,
       @Parameters(paramLabel = "NAME", description = "The user.") String user,
       @Option(names = "--force", description = "Also if this command authenticates as that user.")
-          boolean force) {
+          boolean force,
+      @Option(names = "--keep-acls", description = "Keep its ACLs for a later user of that name.")
+          boolean keepsAcls) {
     try (var admin = here.admin()) {
       if (admin.authenticatesAs(user) && !force) {
         throw new ToolFailure(
             "you are " + user + ", and would lock yourself out; --force removes the user anyway");
       }
-      for (Credential credential : ClusterUsers.existing(admin, user)) {
-        admin.<Credential>apply((one, reply) -> new UserAdmin(one).delete(credential, reply));
-      }
+      int acls = ClusterUsers.remove(admin, user, keepsAcls).size();
       terminal.result("removed " + user, Map.of("user", user));
-      terminal.message(
-          "users: its ACLs stay; './barnabas acls remove --user " + user + "' removes them");
+      if (acls > 0) {
+        terminal.result("removed " + Counts.of(acls, "ACL"), Map.of("acls", acls));
+      }
     }
   }
 

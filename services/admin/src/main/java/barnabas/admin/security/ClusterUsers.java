@@ -6,9 +6,14 @@ import barnabas.auth.Scram;
 import barnabas.auth.Secret;
 import barnabas.client.UserAdmin;
 import barnabas.client.UserAdmin.Credential;
+import barnabas.metadata.acl.AccessPolicy;
+import barnabas.metadata.acl.Acl;
+import barnabas.metadata.acl.Permission;
 import barnabas.metadata.acl.Subjects;
 import barnabas.sockets.HostRandomness;
+import barnabas.wire.ErrorCode;
 import java.util.List;
+import java.util.SortedSet;
 
 /// Reads and changes a running cluster's SCRAM users.
 public final class ClusterUsers {
@@ -29,6 +34,55 @@ public final class ClusterUsers {
       admin.<Credential>change(
           (one, reply) -> new UserAdmin(one).set(credential, salt, salted, reply));
     }
+  }
+
+  /// Removes a user's passwords, and first its ALLOW ACLs, which a later user of that name would
+  /// inherit. A DENY ACL stays, since the name may still authenticate by other means.
+  ///
+  /// @return the removed ACLs
+  public static List<Acl> remove(BlockingAdmin admin, String user, boolean keepsAcls) {
+    List<Credential> credentials = existing(admin, user);
+    List<Acl> allowed = keepsAcls ? List.of() : allowing(admin, Subjects.USER + user);
+    if (!admin.isDryRun()) {
+      new ClusterAcls(admin).remove(allowed);
+    }
+    for (Credential credential : credentials) {
+      admin.<Credential>apply((one, reply) -> new UserAdmin(one).delete(credential, reply));
+    }
+    return allowed;
+  }
+
+  private static List<Acl> allowing(BlockingAdmin admin, String principal) {
+    SortedSet<Acl> all;
+    try {
+      all = new ClusterAcls(admin).all();
+    } catch (ToolFailure refusal) {
+      if (refusal.code() != ErrorCode.SECURITY_DISABLED) {
+        throw refusal;
+      }
+      return List.of();
+    }
+    List<Acl> own =
+        all.stream()
+            .filter(
+                acl -> acl.principal().equals(principal) && acl.permission() == Permission.ALLOW)
+            .toList();
+    own.forEach(all::remove);
+    List<String> opened =
+        own.stream()
+            .map(Acl::pattern)
+            .filter(pattern -> all.stream().noneMatch(acl -> acl.pattern().equals(pattern)))
+            .map(String::valueOf)
+            .distinct()
+            .toList();
+    if (!opened.isEmpty()
+        && new ClusterAcls(admin).policy() instanceof AccessPolicy policy
+        && policy.allowsWithoutAcls()) {
+      throw new ToolFailure(
+          "allow.everyone.if.no.acl.found is true, so without the ACLs of %s, everyone could use %s; add other ACLs there first, or give --keep-acls"
+              .formatted(principal, String.join(", ", opened)));
+    }
+    return own;
   }
 
   public static List<Credential> existing(BlockingAdmin admin, String user) {
