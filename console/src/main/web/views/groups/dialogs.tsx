@@ -62,8 +62,8 @@ export function ResetOffsets({ group }: { group: GroupDetails }) {
 }
 
 export function DeleteGroup({ group }: { group: GroupDetails }) {
-  const remove = async (confirm: string) => {
-    await call("DELETE /groups/{group}", { group: group.id, confirm });
+  const remove = async (confirm: string, force: boolean) => {
+    await call("DELETE /groups/{group}", { group: group.id, confirm, force });
     navigate("#/groups");
     return `Deleted ${group.id}.`;
   };

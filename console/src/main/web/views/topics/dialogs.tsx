@@ -8,7 +8,6 @@ import { Checkbox } from "../../ui/controls";
 import { FormDialog } from "../../ui/dialog";
 import { numberOrUndefined, parseSettings, SelectField, TextField, useFields } from "../../ui/form";
 import { Notice } from "../../ui/states";
-import { isOfService } from "../groups/service";
 import { Preview, TargetFields, targetOf } from "../offsets";
 
 const RETENTIONS = ["1 hour", "1 day", "7 days", "30 days", "Forever"];
@@ -96,9 +95,8 @@ export function CreateTopic() {
 export function AddPartitions({ topic }: { topic: TopicDetails }) {
   const present = topic.partitions.length;
   const [values, bind] = useFields({ total: String(present + 1) });
-  const groups = [...new Set(topic.activity.lags.map((lag) => lag.group))].filter((id) => !isOfService(id));
-  const add = async () => {
-    await call("PATCH /topics/{topic}", { topic: topic.name, partitions: Number(values.total) });
+  const add = async (_: string, force: boolean) => {
+    await call("PATCH /topics/{topic}", { topic: topic.name, partitions: Number(values.total), force });
     return `${topic.name} now has ${values.total} partitions.`;
   };
   return (
@@ -114,11 +112,6 @@ export function AddPartitions({ topic }: { topic: TopicDetails }) {
       <Notice tone="warning">
         Partitions can't be removed again. New records of a key may go to another partition than its earlier ones, and
         can then be read before them.
-      </Notice>
-      <Notice tone="warning">
-        A consumer with <code>auto.offset.reset=latest</code> skips the records that reach a new partition before the
-        consumer finds it.
-        {groups.length > 0 && ` Check the groups that read ${topic.name}: ${groups.sort().join(", ")}.`}
       </Notice>
     </FormDialog>
   );

@@ -73,6 +73,10 @@ class AdministrationTest {
     api.send("POST topics/needed/trim", "{'to':'latest','confirm':'needed'}").refused(428);
     assertThat(api.send("DELETE topics/needed?confirm=needed", "").refused(428))
         .contains("the hold g");
+    api.send("POST groups/g/reset", "{'topics':[{'topic':'needed','to':'earliest'}],'confirm':'g'}")
+        .done();
+    assertThat(api.send("DELETE groups/g?confirm=g", "").refused(428)).contains("the hold g");
+    api.send("DELETE groups/g?confirm=g&force=true", "").done();
     api.send("PATCH topics/needed", release + ",'force':true}").done();
     api.send("DELETE topics/needed?confirm=needed&force=true", "").done();
   }
@@ -94,6 +98,8 @@ class AdministrationTest {
 
     assertThat(api.get("topics/keyed").findValuesAsText("endOffset"))
         .containsExactly("2", "2", "0");
+    assertThat(api.send("PATCH topics/keyed", "{'partitions':4}").refused(428))
+        .contains("compacted");
     api.send("DELETE topics/keyed?confirm=keyed", "").done();
   }
 

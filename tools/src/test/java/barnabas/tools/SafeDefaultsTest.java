@@ -1,6 +1,7 @@
 package barnabas.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.application.Cluster;
 import barnabas.application.Producer;
@@ -148,7 +149,7 @@ class SafeDefaultsTest {
     }
     input(scattered.toString(), "produce " + topic + " --fields partition,key,value --null NULL")
         .done();
-    run("topics alter " + topic + " --partitions " + (4 + seed)).done();
+    run("topics alter " + topic + " --force --partitions " + (4 + seed)).done();
 
     input(changes.toString(), "produce " + topic + " -K : --null NULL").done();
 
@@ -210,6 +211,12 @@ class SafeDefaultsTest {
     run("topics create _barnabas_sql barnabas-connect-configs sales spare").done();
     String source = "{\"statements\":[\"CREATE STREAM S WITH (KAFKA_TOPIC='sales');\"]}";
     input("query/Q1 " + source + "\n", "produce _barnabas_sql -K", " ").done();
+    input(
+            "source/T " + source.replace("STREAM S", "TABLE T") + "\n",
+            "produce _barnabas_sql -K",
+            " ")
+        .done();
+    input("row\n", "produce sales").done();
     String sinks =
         """
         connector-archive {"properties":{"topics.regex":"sal.*"}}
@@ -218,6 +225,10 @@ class SafeDefaultsTest {
         """;
     input(sinks, "produce barnabas-connect-configs --null NULL -K", " ").done();
 
+    assertThat(run("topics alter sales --partitions 2").refused())
+        .contains("SQL stream or table T");
+    run("groups reset connect-archive --topic sales --to-earliest --execute").done();
+    assertThat(run("groups delete connect-archive").refused()).contains("the connector archive");
     assertThat(run("topics delete spare sales").refused())
         .contains("the SQL query Q1", "the connector archive")
         .doesNotContain("removed");
@@ -260,7 +271,7 @@ class SafeDefaultsTest {
     run("queues reset late-queue --topic late --to-earliest --execute").done();
     run("topics alter late --config retention.holds=g").done();
     run("topics alter late --config retention.ms=7d").done();
-    run("topics alter late --delete-config retention.holds").done();
+    run("topics alter late --delete-config retention.holds --force").done();
 
     assertThat(run("topics alter late --config retention.hold.max.ms=0").refused())
         .contains("2 records of late");
@@ -337,6 +348,149 @@ class SafeDefaultsTest {
       assertThat(secured.run("queues", "set", "air-pay").done()).contains("created air-pay.dlq");
       assertThat(secured.run("queues set air-x --dead-letter-topic dlq.air-x".split(" ")).refused())
           .contains("the dead-letter topic dlq.air-x");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a | topics alter %s --config cleanup.policy=compact | is compacted
+          b | topics alter %s --config iceberg.enable=true --config iceberg.mode=upsert | Iceberg table
+          c | queues reset by-key --topic %s --to-earliest --execute | the queue by-key
+          """)
+  void partitionsAreAddedOnlyByForceIfKeysMustStay(String name, String setup, String reason) {
+    String topic = "keyed-" + name;
+    String grow = "topics alter " + topic + " --partitions ";
+    run("configs set --group by-key share.key.ordering.enable=true").done();
+    run("topics create " + topic).done();
+    run(setup.formatted(topic)).done();
+    run(grow + 2).done();
+    input("x\n", "produce " + topic + " -k key").done();
+
+    assertThat(run(grow + 3).refused()).contains(reason, "--force");
+    assertThat(run(grow + "3 --force").done()).containsExactly(topic + " has 3 partitions");
+  }
+
+  @Test
+  void noGroupSkipsTheFirstRecordsOfANewPartition() {
+    input("old\n", "produce growing").done();
+    run("consume growing --group resting").done();
+    try (var running = cluster.consumer(Map.of("group.id", "running"))) {
+      running.subscribe("growing");
+      assertThat(running.poll(Duration.ofMinutes(1))).hasSize(1);
+
+      assertThat(run("topics alter growing --partitions 2").refused())
+          .contains("the group running", "--force")
+          .doesNotContain("resting");
+    }
+    run("topics alter growing --partitions 2").done();
+    input("new\n", "produce growing -p 1").done();
+
+    assertThat(run("consume growing --group resting --from latest").done()).containsExactly("new");
+  }
+
+  @Test
+  void theProgressOfAQueueOrAHoldIsDeletedOnlyByForce() {
+    run("topics create waiting --config retention.holds=keeper").done();
+    input("a\nb\nc\n", "produce waiting").done();
+    run("consume waiting --queue waiters -n 1").done();
+    run("consume waiting --group keeper -n 1").done();
+    run("consume waiting --group passer -n 1").done();
+
+    for (String command : List.of("queues delete waiters", "groups delete waiters")) {
+      assertThat(run(command).refused()).contains("2 records of waiting", "--force");
+    }
+    for (String command :
+        List.of(
+            "groups delete passer keeper",
+            "groups forget keeper --topic waiting",
+            "topics alter waiting --config retention.holds=other")) {
+      assertThat(run(command).refused()).contains("the hold keeper", "--force");
+    }
+    run("groups delete passer").done();
+    run("consume waiting --queue waiters").done();
+    run("queues delete waiters").done();
+    run("consume waiting --group keeper").done();
+    run("topics alter waiting --delete-config retention.holds").done();
+  }
+
+  @Test
+  void anIcebergTableHoldsItsTopicWithoutBeingNamed() {
+    run("topics create lake --config iceberg.enable=true").done();
+    input("a\n", "produce lake").done();
+
+    for (String command :
+        List.of(
+            "topics delete lake",
+            "topics trim lake --to-latest --execute",
+            "topics alter lake --config retention.hold.table=false")) {
+      assertThat(run(command).refused()).contains("Iceberg table", "--force");
+    }
+  }
+
+  @Test
+  void aQueueReadsACompactedTopicOnlyIfTold() {
+    run("topics create latest --config cleanup.policy=compact").done();
+    run("topics create plain").done();
+    input("a\n", "produce latest -k a").done();
+    input("a\n", "produce plain -k a").done();
+
+    assertThat(run("consume latest --queue lossy").refused()).contains("--allow-compacted");
+    assertThat(run("queues reset lossy --topic latest --to-earliest --execute").refused())
+        .contains("--allow-compacted");
+    try (var worker = cluster.queueConsumer(Map.of("group.id", "lossy"))) {
+      worker.subscribe("plain");
+      worker.poll(Duration.ofMinutes(1)).getFirst().accept().join();
+      worker.subscribe("plain", "latest");
+      assertThatThrownBy(() -> worker.poll(Duration.ofMinutes(1)))
+          .hasMessageContaining("allow.compacted.topics");
+    }
+    try (var worker =
+        cluster.queueConsumer(Map.of("group.id", "willing", "allow.compacted.topics", "true"))) {
+      worker.subscribe("latest");
+      assertThat(worker.poll(Duration.ofMinutes(1))).hasSize(1);
+    }
+    assertThat(run("consume latest --queue lossy --allow-compacted").done()).containsExactly("a");
+    run("consume latest --queue lossy").done();
+    assertThat(run("topics alter plain --config cleanup.policy=compact").refused())
+        .contains("the queue lossy", "--force");
+  }
+
+  @Test
+  void aRemovedUserLeavesNoPermissionsAndAWorkerBeginsNoUnsafeQueue(@TempDir Path own)
+      throws Exception {
+    var settings =
+        Map.of(
+            "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "allow.everyone.if.no.acl.found", "true",
+            "offsets.topic.num.partitions", "1");
+    try (var secured = new Broker(own, settings);
+        var client = Cluster.at(secured.address);
+        var worker = client.queueConsumer(Map.of("group.id", "blind"))) {
+      for (String user : List.of("leaver", "returner")) {
+        secured.run("users", "add", user, "--generate").done();
+        secured.run(("acls add --operation read --topic open --user " + user).split(" ")).done();
+      }
+      secured.run("acls add --deny --operation read --topic shut --user leaver".split(" ")).done();
+      secured.run("acls add --operation read --group blind --user ANONYMOUS".split(" ")).done();
+      secured.input("task\n", "produce", "tasks").done();
+
+      secured.run("users", "remove", "leaver").done();
+      assertThat(secured.run("acls", "list", "--user", "leaver").out())
+          .contains("shut")
+          .doesNotContain("open");
+      assertThat(secured.run("users", "remove", "returner").refused())
+          .contains("everyone could use");
+      secured.run("users", "remove", "returner", "--keep-acls").done();
+      assertThat(secured.run("acls", "list", "--user", "returner").out()).contains("open");
+
+      assertThat(secured.run("consume", "tasks", "--queue", "blind").refused())
+          .contains("DESCRIBE_CONFIGS");
+      worker.subscribe("tasks");
+      assertThatThrownBy(() -> worker.poll(Duration.ofMinutes(1)))
+          .hasMessageContaining("DESCRIBE_CONFIGS");
     }
   }
 

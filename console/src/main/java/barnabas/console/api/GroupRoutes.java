@@ -2,6 +2,7 @@ package barnabas.console.api;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.deletion.TopicReaders;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.offsets.GroupDescription;
 import barnabas.admin.offsets.OffsetPlan;
@@ -12,7 +13,6 @@ import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.console.api.OffsetChange.OffsetPreview;
 import barnabas.console.http.Call;
-import barnabas.console.http.Route.Confirmation;
 import barnabas.console.http.Routes;
 import barnabas.console.user.ApiError;
 import barnabas.metadata.acl.Operation;
@@ -60,6 +60,10 @@ final class GroupRoutes {
   record Reset(
       List<OffsetChange> topics, @Nullable List<OffsetMove> previewed, @Nullable String confirm) {}
 
+  /// @param confirm the group's id
+  /// @param force whether to delete the progress of a hold, a service or a queue
+  record GroupDeletion(@Nullable String confirm, @Nullable Boolean force) {}
+
   private GroupRoutes() {}
 
   static void addTo(Routes routes) {
@@ -83,7 +87,7 @@ final class GroupRoutes {
     routes.changes(
         "DELETE groups/{group}",
         "Deletes a group without members, with its offsets.",
-        Confirmation.class,
+        GroupDeletion.class,
         GroupRoutes::delete);
   }
 
@@ -171,8 +175,11 @@ final class GroupRoutes {
     return new OffsetPreview(plan.moves());
   }
 
-  private static void delete(Call call, Confirmation confirmation) {
-    String group = call.confirmed("group", confirmation.confirm());
+  private static void delete(Call call, GroupDeletion deletion) {
+    String group = call.confirmed("group", deletion.confirm);
+    call.user().require(Operation.DELETE, Resource.group(group));
+    ApiError.requireForce(
+        deletion.force, () -> TopicReaders.againstGroupDeletion(call.admin(), group));
     call.admin().<String>change((one, reply) -> one.groups().delete(group, reply));
   }
 }

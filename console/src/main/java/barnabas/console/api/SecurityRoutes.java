@@ -11,7 +11,6 @@ import barnabas.auth.Secret;
 import barnabas.client.QuotaAdmin;
 import barnabas.client.UserAdmin;
 import barnabas.console.http.Call;
-import barnabas.console.http.Route.Confirmation;
 import barnabas.console.http.Routes;
 import barnabas.console.user.ApiError;
 import barnabas.console.user.User;
@@ -40,6 +39,10 @@ final class SecurityRoutes {
   record UserRow(String name, List<String> mechanisms) {}
 
   record Password(String password) {}
+
+  /// @param confirm the user's name
+  /// @param keepAcls whether its ACLs stay for a later user of that name
+  record UserRemoval(@Nullable String confirm, @Nullable Boolean keepAcls) {}
 
   record AclList(List<AclRow> acls) {}
 
@@ -108,8 +111,8 @@ final class SecurityRoutes {
         SecurityRoutes::setPassword);
     routes.changes(
         "DELETE users/{user}",
-        "Removes a user. Its ACLs remain.",
-        Confirmation.class,
+        "Removes a user with its ALLOW ACLs.",
+        UserRemoval.class,
         SecurityRoutes::removeUser);
     routes.reads(
         "GET acls",
@@ -161,16 +164,12 @@ final class SecurityRoutes {
         call.admin(), call.path("user"), Secret.of(given.password), Scram.ITERATIONS_DEFAULT);
   }
 
-  private static void removeUser(Call call, Confirmation confirmation) {
-    String name = call.confirmed("user", confirmation.confirm());
+  private static void removeUser(Call call, UserRemoval removal) {
+    String name = call.confirmed("user", removal.confirm);
     if (Principal.user(name).toString().equals(call.user().caller().principal())) {
       throw new ApiError(409, "You are " + name + ", and would lock yourself out.");
     }
-    for (UserAdmin.Credential credential : ClusterUsers.existing(call.admin(), name)) {
-      call.admin()
-          .<UserAdmin.Credential>change(
-              (one, reply) -> new UserAdmin(one).delete(credential, reply));
-    }
+    ClusterUsers.remove(call.admin(), name, Boolean.TRUE.equals(removal.keepAcls));
   }
 
   private static List<Acl> acls(AclList list) {

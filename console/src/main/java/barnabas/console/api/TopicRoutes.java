@@ -3,6 +3,7 @@ package barnabas.console.api;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.deletion.PartitionAddition;
 import barnabas.admin.deletion.TopicReaders;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.offsets.OffsetPlan;
@@ -20,7 +21,6 @@ import barnabas.metadata.acl.Resource;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
-import barnabas.wire.CreatePartitionsResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +67,7 @@ final class TopicRoutes {
 
   /// @param partitions the new total
   /// @param settings null restores a default
-  /// @param force whether the settings may delete existing records
+  /// @param force whether the change may delete records, move keys, or let groups skip records
   record TopicChange(
       @Nullable Integer partitions,
       @Nullable Map<String, @Nullable String> settings,
@@ -184,13 +184,18 @@ final class TopicRoutes {
   /// Settings come first, since added partitions can't be taken back if a setting is refused.
   private static void change(Call call, TopicChange change) {
     String name = call.path("topic");
+    PartitionAddition addition =
+        change.partitions instanceof Integer total
+            ? new PartitionAddition(call.admin(), call.user().topic(name), total)
+            : null;
+    if (addition != null) {
+      ApiError.requireForce(change.force, addition::reasons);
+    }
     if (change.settings != null && !change.settings.isEmpty()) {
       SettingRoutes.alter(call, ConfigAdmin.Resource.topic(name), change.settings, change.force);
     }
-    if (change.partitions instanceof Integer count) {
-      call.admin()
-          .<CreatePartitionsResponse.CreatePartitionsTopicResult>change(
-              (one, reply) -> one.createPartitions(name, count, reply));
+    if (addition != null) {
+      addition.execute();
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,7 @@ public record QueueSetup(Admin admin) {
 
   /// Sets the [#defaults], and creates the dead-letter topic.
   ///
-  /// @param outcome false if the queue is new, but the user may not read its configs
+  /// @param outcome fails if the queue is new, and the user may not read or set its configs
   public void prepare(String group, Reply<Boolean> outcome) {
     Reply<Boolean> explained =
         Reply.of(
@@ -46,11 +47,57 @@ public record QueueSetup(Admin admin) {
             configs -> apply(group, configs, explained),
             (code, message) -> {
               if (code == ErrorCode.GROUP_AUTHORIZATION_FAILED) {
-                outcome.answered(false);
+                outcome.failed(
+                    code,
+                    "the first worker of the queue %s needs READ and DESCRIBE_CONFIGS on that group, to check that the queue loses no record; or create the queue with 'barnabas queues reset %1$s --topic TOPIC --to-earliest --execute'"
+                        .formatted(group));
               } else {
                 outcome.failed(code, message);
               }
             }));
+  }
+
+  /// Fails if the queue would begin to read a compacted topic, which loses waiting records. A topic
+  /// whose configs the user may not read passes.
+  ///
+  /// @param option how the user allows that
+  public void requireUncompacted(
+      String group, List<String> topics, String option, Reply<Boolean> outcome) {
+    if (topics.isEmpty()) {
+      outcome.answered(true);
+      return;
+    }
+    String topic = topics.getFirst();
+    Runnable next =
+        () -> requireUncompacted(group, topics.subList(1, topics.size()), option, outcome);
+    Runnable refuse =
+        () ->
+            outcome.failed(
+                ErrorCode.INVALID_CONFIG,
+                "%s is compacted, so the queue %s would lose each waiting record that a later one of its key replaces; %s accepts that"
+                    .formatted(topic, group, option));
+    Reply<SortedMap<TopicPartition, Long>> begun =
+        Reply.of(
+            offsets ->
+                (offsets.keySet().stream().anyMatch(each -> each.topic().equals(topic))
+                        ? next
+                        : refuse)
+                    .run(),
+            unless(ErrorCode.GROUP_ID_NOT_FOUND, refuse, outcome));
+    admin
+        .configs()
+        .ofTopics(
+            List.of(topic),
+            "cleanup.policy",
+            Reply.of(
+                policies -> {
+                  if (policies.getOrDefault(topic, "").contains("compact")) {
+                    new ShareAdmin(admin).offsets(group, begun);
+                  } else {
+                    next.run();
+                  }
+                },
+                unless(ErrorCode.TOPIC_AUTHORIZATION_FAILED, next, outcome)));
   }
 
   /// The configs that a queue lacks; none if a worker has joined it before.
@@ -191,5 +238,17 @@ public record QueueSetup(Admin admin) {
     } else {
       alter.accept(configs);
     }
+  }
+
+  /// Fails the outcome, except for one code.
+  private static BiConsumer<ErrorCode, String> unless(
+      ErrorCode expected, Runnable instead, Reply<Boolean> outcome) {
+    return (code, message) -> {
+      if (code == expected) {
+        instead.run();
+      } else {
+        outcome.failed(code, message);
+      }
+    };
   }
 }

@@ -87,10 +87,13 @@ public final class Cluster implements AutoCloseable {
   /// @param settings `group.id`, and such as `max.poll.records`
   /// @throws IllegalArgumentException naming the invalid setting and the problem
   public QueueConsumer queueConsumer(Map<String, String> settings) {
+    Map<String, String> own = new TreeMap<>(settings);
+    boolean allowsCompacted = Boolean.parseBoolean(own.remove(QueueConsumer.ALLOW_COMPACTED));
     return new QueueConsumer(
         thread,
-        connector(settings),
-        settings(settings, ShareConsumerSettings::of, ShareConsumerSettings::unknownKeys));
+        connector(own),
+        settings(own, ShareConsumerSettings::of, ShareConsumerSettings::unknownKeys),
+        allowsCompacted);
   }
 
   /// Creates an admin client. Each one keeps its own connections until it or the cluster is closed,

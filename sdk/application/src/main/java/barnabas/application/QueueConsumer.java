@@ -10,6 +10,7 @@ import barnabas.wire.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A worker of a queue: a member of a share group, which gets records one by one instead of whole
@@ -21,30 +22,41 @@ import org.jspecify.annotations.Nullable;
 /// small for slow tasks.
 ///
 /// The first worker of a new queue sets the configs that the queue lacks: it begins at the earliest
-/// record, reads committed records, and has dead letters.
+/// record, reads committed records, and has dead letters. A queue begins to read a compacted topic
+/// only with the setting `allow.compacted.topics=true`, since compaction removes waiting records.
 public final class QueueConsumer implements AutoCloseable {
+
+  static final String ALLOW_COMPACTED = "allow.compacted.topics";
   private final ClientThread thread;
   private final ShareConsumer machine;
-  private final barnabas.client.Admin admin;
+  private final Supplier<barnabas.client.Admin> admins;
   private final String group;
+  private final boolean allowsCompacted;
 
   // Owned by the thread.
   private List<String> topics = List.of();
-  private boolean isSettingUp;
+  private boolean isClosed;
 
-  /// Whether the queue has its configs, or this worker is closed.
+  /// The client of a running setup.
+  private barnabas.client.@Nullable Admin admin;
+
+  /// Whether the queue has its configs and the topics are checked, or this worker is closed.
   private boolean isSetUp;
 
   /// The poll that waits for the queue's setup.
   private @Nullable CompletableFuture<Boolean> waiting;
 
-  QueueConsumer(ClientThread thread, Connector connector, ShareConsumerSettings settings) {
+  QueueConsumer(
+      ClientThread thread,
+      Connector connector,
+      ShareConsumerSettings settings,
+      boolean allowsCompacted) {
+    this.allowsCompacted = allowsCompacted;
     this.thread = thread;
     this.machine =
         thread.make(
             () -> new ShareConsumer(thread.loop(), connector, thread.randomness(), settings));
-    this.admin =
-        thread.make(() -> new barnabas.client.Admin(thread.loop(), connector, settings.client()));
+    this.admins = () -> new barnabas.client.Admin(thread.loop(), connector, settings.client());
     this.group = settings.groupId();
   }
 
@@ -61,11 +73,8 @@ public final class QueueConsumer implements AutoCloseable {
         .post(
             () -> {
               this.topics = names;
-              if (isSetUp) {
-                machine.subscribe(names);
-              } else {
-                setUp();
-              }
+              isSetUp = isClosed;
+              setUp();
             });
   }
 
@@ -95,6 +104,8 @@ public final class QueueConsumer implements AutoCloseable {
     ClientThread.waitFor(
         thread.<Boolean>ask(
             promise -> {
+              isClosed = true;
+              closeAdmin();
               endSetup(false);
               machine.close(() -> promise.complete(true));
             }));
@@ -142,37 +153,49 @@ public final class QueueConsumer implements AutoCloseable {
   /// Joins the group only once the queue has its configs. After a failure, the next poll tries
   /// again.
   private void setUp() {
-    if (isSettingUp) {
+    if (admin != null || isClosed) {
       return;
     }
-    isSettingUp = true;
-    new QueueSetup(admin)
-        .prepare(
-            group,
-            Reply.of(
-                _ -> {
-                  if (!isSetUp) {
-                    machine.subscribe(topics);
-                    endSetup(true);
-                  }
-                },
-                (code, message) -> {
-                  isSettingUp = false;
-                  if (waiting != null && code.retriable()) {
-                    waiting.complete(false);
-                  } else if (waiting != null) {
-                    Admin.reply(waiting).failed(code, message);
-                  }
-                }));
+    admin = admins.get();
+    var setup = new QueueSetup(admin);
+    List<String> checked = topics;
+    Reply<Boolean> outcome =
+        Reply.of(
+            _ -> {
+              closeAdmin();
+              if (!checked.equals(topics)) {
+                setUp();
+              } else if (!isClosed) {
+                machine.subscribe(topics);
+                endSetup(true);
+              }
+            },
+            (code, message) -> {
+              closeAdmin();
+              if (waiting != null && code.retriable()) {
+                waiting.complete(false);
+              } else if (waiting != null) {
+                Admin.reply(waiting).failed(code, message);
+              }
+            });
+    setup.requireUncompacted(
+        group,
+        allowsCompacted ? List.of() : checked,
+        "the setting " + ALLOW_COMPACTED + "=true",
+        outcome.after(_ -> setup.prepare(group, outcome)));
   }
 
   private void endSetup(boolean mayPoll) {
-    if (!isSetUp) {
-      isSetUp = true;
-      if (waiting != null) {
-        waiting.complete(mayPoll);
-      }
+    isSetUp = true;
+    if (waiting != null) {
+      waiting.complete(mayPoll);
+    }
+  }
+
+  private void closeAdmin() {
+    if (admin != null) {
       thread.loop().post(admin::close);
+      admin = null;
     }
   }
 }

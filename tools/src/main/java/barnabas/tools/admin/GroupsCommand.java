@@ -2,6 +2,7 @@ package barnabas.tools.admin;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.deletion.TopicReaders;
 import barnabas.admin.offsets.Eviction;
 import barnabas.admin.offsets.GroupDescription;
 import barnabas.admin.offsets.OpenTransactions;
@@ -10,6 +11,7 @@ import barnabas.client.GroupAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.ForceOption;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.connection.Units;
 import barnabas.tools.output.Json;
@@ -162,8 +164,16 @@ public record GroupsCommand(Terminal terminal) {
       footer = "  ./barnabas groups delete delays routes")
   void delete(
       @Mixin ChangeOptions here,
+      @Mixin ForceOption force,
       @Parameters(paramLabel = "GROUP", arity = "1..*") List<String> groups) {
     try (var admin = here.admin()) {
+      force.check(
+          terminal,
+          here.dryRun,
+          () ->
+              groups.stream()
+                  .flatMap(group -> TopicReaders.againstGroupDeletion(admin, group).stream())
+                  .toList());
       var absent = new ArrayList<String>();
       for (String group : new LinkedHashSet<>(groups)) {
         if (!admin.deleteGroup(group)) {
@@ -189,6 +199,7 @@ public record GroupsCommand(Terminal terminal) {
       })
   void forget(
       @Mixin ChangeOptions here,
+      @Mixin ForceOption force,
       @Parameters(paramLabel = "GROUP") String group,
       @Option(
               names = "--topic",
@@ -205,6 +216,16 @@ public record GroupsCommand(Terminal terminal) {
       if (gone.isEmpty()) {
         throw new ToolFailure(group + " has no such offsets");
       }
+      force.check(
+          terminal,
+          here.dryRun,
+          () ->
+              gone.keySet().stream()
+                  .map(TopicPartition::topic)
+                  .distinct()
+                  .map(topic -> new TopicReaders(admin, Lookups.existingTopic(admin, topic)))
+                  .flatMap(readers -> readers.againstForgetting(group).stream())
+                  .toList());
       admin.<String>apply((one, reply) -> one.groups().deleteOffsets(group, gone.keySet(), reply));
       gone.forEach(
           (partition, offset) ->

@@ -4,15 +4,14 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.connection.MissingTopics;
 import barnabas.admin.deletion.ConfigChange;
+import barnabas.admin.deletion.PartitionAddition;
 import barnabas.admin.deletion.TopicReaders;
-import barnabas.admin.facts.Activity;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
-import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
@@ -21,7 +20,6 @@ import barnabas.tools.connection.Units;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.wire.CreatePartitionsResponse;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
@@ -30,7 +28,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -238,42 +236,31 @@ public record TopicsCommand(Terminal terminal) {
     }
     try (var admin = here.admin()) {
       var resource = ConfigAdmin.Resource.topic(topic);
-      force.check(terminal, here.dryRun, new ConfigChange(admin, resource, changes)::losses);
-      if (partitions != null) {
-        admin.<CreatePartitionsResponse.CreatePartitionsTopicResult>changeOrValidate(
-            (one, reply) -> one.createPartitions(topic, partitions, reply));
+      PartitionAddition addition =
+          partitions == null
+              ? null
+              : new PartitionAddition(admin, Lookups.existingTopic(admin, topic), partitions);
+      force.check(
+          terminal,
+          here.dryRun,
+          () ->
+              Stream.of(
+                      new ConfigChange(admin, resource, changes).losses(),
+                      addition == null ? List.<String>of() : addition.reasons())
+                  .flatMap(List::stream)
+                  .toList());
+      if (addition != null) {
+        addition.execute();
         terminal.result(
-            topic + " has " + Counts.partitions(partitions),
-            Map.of("topic", topic, "partitions", partitions));
-        warnOfNewPartitions(admin, topic);
+            topic + " has " + Counts.partitions(addition.total()),
+            Map.of("topic", topic, "partitions", addition.total()));
+        terminal.message(
+            "warning: new records of a key may go to another partition than its earlier ones, and can then be read before them");
       }
       if (!changes.isEmpty()) {
         ConfigsCommand.alter(terminal, admin, resource, changes);
       }
     }
-  }
-
-  /// A broker does not know its consumers' `auto.offset.reset`, so this names every group.
-  private void warnOfNewPartitions(BlockingAdmin admin, String topic) {
-    terminal.message(
-        "warning: new records of a key may go to another partition than its earlier ones, and can then be read before them");
-    String groups;
-    try {
-      Topology cluster = admin.ask((one, reply) -> one.describe(List.of(topic), reply));
-      groups =
-          new Activity(admin, cluster.brokers().keySet())
-              .topic(topic, Long.MAX_VALUE).lags().stream()
-                  .map(Activity.PartitionLag::group)
-                  .filter(group -> !InternalTopic.isOfService(group))
-                  .distinct()
-                  .sorted()
-                  .collect(Collectors.joining(", "));
-    } catch (ToolFailure e) {
-      groups = "unknown (" + e.getMessage() + ")";
-    }
-    terminal.message(
-        "warning: a consumer with auto.offset.reset=latest skips the records that reach a new partition before the consumer finds it"
-            + (groups.isEmpty() ? "" : "; check the groups that read " + topic + ": " + groups));
   }
 
   @Command(

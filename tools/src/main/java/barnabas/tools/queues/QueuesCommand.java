@@ -1,6 +1,7 @@
 package barnabas.tools.queues;
 
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.deletion.TopicReaders;
 import barnabas.admin.offsets.OffsetPlan;
 import barnabas.admin.offsets.OffsetTarget;
 import barnabas.admin.queues.QueueReport;
@@ -13,6 +14,8 @@ import barnabas.client.TopicPartition;
 import barnabas.tools.admin.OffsetOptions;
 import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.ForceOption;
+import barnabas.tools.connection.NewQueueOptions;
 import barnabas.tools.connection.PartitionChoice;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
@@ -139,6 +142,7 @@ public record QueuesCommand(Terminal terminal) {
       @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "The topic.")
           String topic,
       @Mixin PartitionChoice partitions,
+      @Mixin NewQueueOptions newQueue,
       @ArgGroup(exclusive = true, multiplicity = "1") OffsetOptions offsets,
       @Option(names = "--execute", description = "Apply the change.") boolean execute) {
     OffsetTarget target = offsets.target();
@@ -155,6 +159,7 @@ public record QueuesCommand(Terminal terminal) {
       if (plan.moves().isEmpty()) {
         throw new ToolFailure("cannot reset " + group + ": no such partition or start offset");
       }
+      newQueue.check(admin, group, List.of(topic));
       if (execute) {
         if (before.isEmpty()) {
           admin.<Boolean>change((one, reply) -> new QueueSetup(one).prepare(group, reply));
@@ -174,11 +179,15 @@ public record QueuesCommand(Terminal terminal) {
       description =
           "Deletes a queue without workers, with its settings. Its topics and dead letters stay.",
       footer = "  ./barnabas queues delete mailers")
-  void delete(@Mixin ChangeOptions here, @Parameters(paramLabel = "QUEUE") String group) {
+  void delete(
+      @Mixin ChangeOptions here,
+      @Mixin ForceOption force,
+      @Parameters(paramLabel = "QUEUE") String group) {
     try (var admin = here.admin()) {
       if (!QueueReport.describe(admin, group).members().isEmpty()) {
         throw new ToolFailure(group + " has workers; stop them first");
       }
+      force.check(terminal, here.dryRun, () -> TopicReaders.againstGroupDeletion(admin, group));
       var settings = new TreeMap<String, @Nullable String>();
       QueueSettings.keysSet(admin, List.of(group))
           .getOrDefault(group, List.of())

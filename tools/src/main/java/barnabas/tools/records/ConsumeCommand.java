@@ -17,6 +17,7 @@ import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.schemas.format.RecordDecoder;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.NewQueueOptions;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.schemas.CommandSchemas;
@@ -89,6 +90,8 @@ public final class ConsumeCommand implements Callable<Integer> {
 
   @Option(names = "--reject", description = "With --queue: reject each record instead.")
   boolean reject;
+
+  @Mixin NewQueueOptions newQueue = new NewQueueOptions();
 
   @Spec @Nullable CommandSpec spec;
 
@@ -250,11 +253,9 @@ public final class ConsumeCommand implements Callable<Integer> {
       boolean exists = Lookups.queueExists(admin, name);
       List<String> distinct = topics.stream().distinct().toList();
       reportAbsent(loop, distinct);
-      if (!exists
-          && !admin.<Boolean>change((one, reply) -> new QueueSetup(one).prepare(name, reply))) {
-        terminal.message(
-            "consume: this user may not read the configs of the new queue %s; the queue skips existing records and has no dead letters, unless './barnabas queues set %1$s' came first"
-                .formatted(name));
+      newQueue.check(admin, name, distinct);
+      if (!exists) {
+        admin.<Boolean>change((one, reply) -> new QueueSetup(one).prepare(name, reply));
       }
       if (!follow) {
         warnOfOpenTransactions(admin, name, distinct);

@@ -83,7 +83,7 @@ class TopicsCommandTest {
   }
 
   @Test
-  void newPartitionsComeWithAWarningThatNamesTheTopicsGroups() {
+  void onlyTheTopicsOwnGroupsGetOffsetsInNewPartitions() {
     for (String topic : List.of("watched", "unrelated")) {
       broker.run("topics", "create", topic).done();
       broker
@@ -97,9 +97,12 @@ class TopicsCommandTest {
     var result = broker.run("topics", "alter", "watched", "--partitions", "5");
 
     assertThat(result.done()).containsExactly("watched has 5 partitions");
-    assertThat(result.err())
-        .contains("another partition", "auto.offset.reset=latest", "read watched: of-watched")
-        .doesNotContain("of-unrelated");
+    assertThat(result.err()).contains("another partition");
+    assertThat(broker.run("groups", "describe", "of-watched").out())
+        .containsPattern("watched +4 +0");
+    assertThat(broker.run("groups", "describe", "of-unrelated").out()).doesNotContain("watched");
+    assertThat(broker.run("groups", "describe", "_barnabas_query").out())
+        .doesNotContainPattern("watched +4 +0");
     assertThat(broker.run("topics", "alter", "watched", "--config", "segment.ms=7000").err())
         .isEmpty();
   }

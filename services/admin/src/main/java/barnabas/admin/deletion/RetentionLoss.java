@@ -68,8 +68,20 @@ final class RetentionLoss {
             || !after.holds().containsAll(before.holds()))) {
       lines.add("the offline partitions of %s may lose records".formatted(topic.name()));
     }
+    if (beginsCompaction) {
+      for (String queue : new TopicReaders(admin, topic).queues()) {
+        lines.add(
+            "compaction of %s would delete waiting tasks of the queue %s"
+                .formatted(topic.name(), queue));
+      }
+    }
     if (countBefore(ends) == 0) {
       return lines;
+    }
+    List<String> ended = new ArrayList<>(before.holds());
+    ended.removeAll(after.holds());
+    if (!ended.isEmpty() && (after.ms() >= 0 || after.bytes() >= 0 || after.compacts())) {
+      lines.addAll(new TopicReaders(admin, topic).againstRelease(ended));
     }
     long expired = countBefore(firstKept(after));
     // Expired records stay while their segment has newer ones, so a shorter time counts them all.

@@ -17,8 +17,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,29 +35,40 @@ public record ServiceReaders(BlockingAdmin admin, Retention topic) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /// @param group where its progress is committed; null if it has none
-  record Reader(String name, @Nullable String group) {}
+  /// @param keepsKeys whether it has one row for each key, which must stay in its partition
+  record Reader(String name, @Nullable String group, boolean keepsKeys) {}
 
   List<Reader> all() {
     List<Reader> readers = new ArrayList<>();
     if (topic.hasTable()) {
-      readers.add(new Reader("its Iceberg table", Holds.tableGroup(topic.topic())));
+      boolean upserts =
+          "upsert".equalsIgnoreCase(topic.configs().getOrDefault("iceberg.mode", "").strip());
+      readers.add(new Reader("its Iceberg table", Holds.tableGroup(topic.topic()), upserts));
     }
-    for (String key : keys(SqlNames.CATALOG, "(source|query)/.*", this::isNamedBySql)) {
+    for (var entry :
+        entries(SqlNames.CATALOG, "(source|query)/.*", this::isNamedBySql).entrySet()) {
+      String key = entry.getKey();
+      boolean isTable = names(entry.getValue(), "(?i:CREATE (OR REPLACE )?(SOURCE )?TABLE )[^;]*");
       String name = key.substring(key.indexOf('/') + 1);
       readers.add(
           key.startsWith("query/")
-              ? new Reader("the SQL query " + name, SqlNames.GROUP_PREFIX + name)
-              : new Reader("the SQL stream or table " + name, null));
+              ? new Reader("the SQL query " + name, SqlNames.GROUP_PREFIX + name, isTable)
+              : new Reader("the SQL stream or table " + name, null, isTable));
     }
-    for (String key : keys(CONNECT_CONFIGS, "connector-.*", this::isReadBySink)) {
+    for (String key : entries(CONNECT_CONFIGS, "connector-.*", this::isReadBySink).keySet()) {
       String name = key.substring(key.indexOf('-') + 1);
-      readers.add(new Reader("the connector " + name, "connect-" + name));
+      readers.add(new Reader("the connector " + name, "connect-" + name, false));
     }
     return readers;
   }
 
   private boolean isNamedBySql(JsonNode entry) {
-    return Pattern.compile("(?i:KAFKA_TOPIC) ?= ?'" + Pattern.quote(topic.topic()) + "'")
+    return names(entry, "");
+  }
+
+  /// Whether a statement names the topic after a text that matches `before`.
+  private boolean names(JsonNode entry, String before) {
+    return Pattern.compile(before + "(?i:KAFKA_TOPIC) ?= ?'" + Pattern.quote(topic.topic()) + "'")
         .matcher(entry.path("statements").toString())
         .find();
   }
@@ -70,9 +81,10 @@ public record ServiceReaders(BlockingAdmin admin, Retention topic) {
         || (!regex.isEmpty() && topic.topic().matches(regex));
   }
 
-  /// The keys of a compacted topic whose latest values match.
-  private SortedSet<String> keys(String name, String keyRegex, Predicate<JsonNode> matches) {
-    SortedSet<String> keys = new TreeSet<>();
+  /// The latest values of a compacted topic that match, by key.
+  private SortedMap<String, JsonNode> entries(
+      String name, String keyRegex, Predicate<JsonNode> matches) {
+    SortedMap<String, JsonNode> keys = new TreeMap<>();
     Topology.Topic stored = Lookups.topic(admin, name);
     if (stored == null || stored.error() == ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
       return keys;
@@ -86,8 +98,9 @@ public record ServiceReaders(BlockingAdmin admin, Retention topic) {
                     && Utf8.text(bytes) instanceof String key
                     && key.matches(keyRegex)) {
                   keys.remove(key);
-                  if (matches.test(json(record))) {
-                    keys.add(key);
+                  JsonNode value = json(record);
+                  if (matches.test(value)) {
+                    keys.put(key, value);
                   }
                 }
                 return true;

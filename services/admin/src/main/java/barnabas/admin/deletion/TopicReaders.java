@@ -6,6 +6,7 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.offsets.GroupDescription;
 import barnabas.admin.offsets.OffsetPlan;
+import barnabas.admin.queues.QueueSettings;
 import barnabas.admin.records.Retention;
 import barnabas.admin.records.TopicScan;
 import barnabas.admin.text.Counts;
@@ -16,6 +17,7 @@ import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.metadata.config.InternalTopic;
+import barnabas.metadata.image.Holds;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListGroupsResponse;
 import barnabas.wire.SqlNames;
@@ -52,16 +54,7 @@ public final class TopicReaders {
     new ServiceReaders(admin, retention)
         .all()
         .forEach(reader -> reasons.add("%s is used by %s".formatted(topic.name(), reader.name())));
-    Map<String, String> waiting = holdsAndQueues();
-    if (!waiting.isEmpty()) {
-      if (!Lookups.online(topic).equals(topic)) {
-        reasons.add(
-            "%s has offline partitions, whose records may be needed by %s"
-                .formatted(topic.name(), String.join(", ", waiting.values())));
-      } else {
-        reasons.addAll(unread(waiting, Lookups.offsets(admin, topic, Admin.LATEST)));
-      }
-    }
+    reasons.addAll(unfinished(holdsAndQueues()));
     return reasons;
   }
 
@@ -84,6 +77,89 @@ public final class TopicReaders {
       }
     }
     return Stream.concat(ofOwner().stream(), unread(waiting, starts).stream()).toList();
+  }
+
+  /// The reasons not to delete a group's offsets in the topic; empty if there are none.
+  public List<String> againstForgetting(String group) {
+    if (queues().contains(group)) {
+      return unfinished(Map.of(group, "the queue " + group));
+    }
+    return Stream.concat(
+            new ServiceReaders(admin, retention)
+                .all().stream()
+                    .filter(reader -> group.equals(reader.group()))
+                    .map(ServiceReaders.Reader::name),
+            retention.holds().stream().filter(group::equals).map(id -> "the hold " + id))
+        .limit(1)
+        .map(name -> "%s would lose its position in %s".formatted(name, topic.name()))
+        .toList();
+  }
+
+  /// The same in all topics in which the group or queue has offsets.
+  public static List<String> againstGroupDeletion(BlockingAdmin admin, String group) {
+    List<String> names =
+        allOffsets(admin, admin.groups(), group).keySet().stream()
+            .map(TopicPartition::topic)
+            .distinct()
+            .toList();
+    return names.stream()
+        .map(name -> Lookups.topic(admin, name))
+        .flatMap(Stream::ofNullable)
+        .flatMap(topic -> new TopicReaders(admin, topic).againstForgetting(group).stream())
+        .toList();
+  }
+
+  /// A broker does not know its consumers' `auto.offset.reset`, so every running group counts. A
+  /// hold, a queue and a service begin a new partition at its first record.
+  List<String> againstMorePartitions() {
+    List<ServiceReaders.Reader> services = new ServiceReaders(admin, retention).all();
+    List<String> keyed = new ArrayList<>();
+    if (retention.compacts()) {
+      keyed.add("the topic is compacted");
+    }
+    services.stream()
+        .filter(ServiceReaders.Reader::keepsKeys)
+        .forEach(reader -> keyed.add(reader.name() + " has one row for each key"));
+    for (String queue : queues()) {
+      if (QueueSettings.ifAllowed(admin, queue) instanceof QueueSettings own
+          && own.orderedByKey()) {
+        keyed.add("the queue " + queue + " keeps the order of each key");
+      }
+    }
+    List<String> reasons = new ArrayList<>();
+    if (!keyed.isEmpty() && mayHaveRecords()) {
+      reasons.add(
+          "keys of %s would move to other partitions, but %s"
+              .formatted(topic.name(), String.join(", and ", keyed)));
+    }
+    consumerGroups()
+        .filter(this::hasMemberHere)
+        .map(ListGroupsResponse.ListedGroup::groupId)
+        .filter(id -> !retention.holds().contains(id))
+        .filter(id -> services.stream().noneMatch(reader -> id.equals(reader.group())))
+        .forEach(
+            id ->
+                reasons.add(
+                    "the group %s is running, and with auto.offset.reset=latest would skip the first records of a new partition"
+                        .formatted(id)));
+    return reasons;
+  }
+
+  /// The applications' groups without members that have offsets in the topic.
+  List<String> stoppedGroups() {
+    return consumerGroups()
+        .filter(group -> !GroupAdmin.hasMembers(group))
+        .map(ListGroupsResponse.ListedGroup::groupId)
+        .filter(id -> !offsets(id).isEmpty())
+        .toList();
+  }
+
+  /// The reasons not to end these holds. A queue holds without being named.
+  List<String> againstRelease(List<String> holds) {
+    Map<String, String> waiting = holdsAndQueues();
+    waiting.keySet().retainAll(holds);
+    queues().forEach(waiting::remove);
+    return unfinished(waiting);
   }
 
   /// The groups and services, other than this group, that would get a new record.
@@ -111,6 +187,13 @@ public final class TopicReaders {
 
   /// Where a group or a queue continues in the topic's partitions.
   Map<TopicPartition, Long> offsets(String group) {
+    Map<TopicPartition, Long> offsets = new TreeMap<>(allOffsets(admin, groups, group));
+    offsets.keySet().removeIf(partition -> !partition.topic().equals(topic.name()));
+    return offsets;
+  }
+
+  private static Map<TopicPartition, Long> allOffsets(
+      BlockingAdmin admin, List<ListGroupsResponse.ListedGroup> groups, String group) {
     boolean isQueue =
         groups.stream().anyMatch(each -> each.groupId().equals(group) && Lookups.isQueue(each));
     try {
@@ -118,7 +201,6 @@ public final class TopicReaders {
           isQueue
               ? admin.ask((one, reply) -> new ShareAdmin(one).offsets(group, reply))
               : Lookups.committedOffsets(admin, group);
-      offsets.keySet().removeIf(partition -> !partition.topic().equals(topic.name()));
       return offsets;
     } catch (ToolFailure failure) {
       if (failure.code() != ErrorCode.GROUP_AUTHORIZATION_FAILED
@@ -127,6 +209,17 @@ public final class TopicReaders {
       }
       return Map.of();
     }
+  }
+
+  private Stream<ListGroupsResponse.ListedGroup> consumerGroups() {
+    return groups.stream()
+        .filter(group -> !Lookups.isQueue(group) && !InternalTopic.isOfService(group.groupId()));
+  }
+
+  private boolean mayHaveRecords() {
+    return !Lookups.online(topic).equals(topic)
+        || !Lookups.offsets(admin, topic, Admin.EARLIEST)
+            .equals(Lookups.offsets(admin, topic, Admin.LATEST));
   }
 
   private boolean hasMemberHere(ListGroupsResponse.ListedGroup group) {
@@ -160,7 +253,19 @@ public final class TopicReaders {
     Map<String, String> waiting = new TreeMap<>();
     queues().forEach(queue -> waiting.put(queue, "the queue " + queue));
     retention.holds().forEach(group -> waiting.put(group, "the hold " + group));
+    waiting.replace(Holds.tableGroup(topic.name()), "its Iceberg table");
     return waiting;
+  }
+
+  private List<String> unfinished(Map<String, String> waiting) {
+    if (waiting.isEmpty()) {
+      return List.of();
+    } else if (!Lookups.online(topic).equals(topic)) {
+      return List.of(
+          "%s has offline partitions, whose records may be needed by %s"
+              .formatted(topic.name(), String.join(", ", waiting.values())));
+    }
+    return unread(waiting, Lookups.offsets(admin, topic, Admin.LATEST));
   }
 
   private List<String> unread(Map<String, String> waiting, Map<TopicPartition, Long> ends) {
