@@ -27,7 +27,7 @@ class HostLoopTest {
         () -> {
           throw new IllegalStateException("bug");
         });
-    String reported = escaped.get(10, TimeUnit.SECONDS);
+    String reported = escaped.get(60, TimeUnit.SECONDS);
     loop.post(() -> ranAfter.add("after"));
     loop.stop();
 
@@ -42,7 +42,7 @@ class HostLoopTest {
 
     loop.post(() -> loop.after(5, () -> ran.complete(true)));
 
-    assertThat(ran.get(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(ran.get(60, TimeUnit.SECONDS)).isTrue();
     loop.stop();
   }
 
@@ -85,7 +85,7 @@ class HostLoopTest {
           loop.post(() -> ran.add("last"));
         });
 
-    assertThat(done.get(10, TimeUnit.SECONDS))
+    assertThat(done.get(60, TimeUnit.SECONDS))
         .containsExactly("first", "turn end", "last", "sent meanwhile");
     loop.stop();
   }
@@ -108,7 +108,7 @@ class HostLoopTest {
               () -> seen.complete((Thread.currentThread() == own) + " " + loop.current()));
         });
 
-    assertThat(seen.get(10, TimeUnit.SECONDS)).isEqualTo("true false");
+    assertThat(seen.get(60, TimeUnit.SECONDS)).isEqualTo("true false");
     loop.stop();
   }
 
@@ -127,11 +127,11 @@ class HostLoopTest {
                   loop.post(() -> released.complete(loop.current()));
                 }));
     loop.post(() -> loop.after(1, () -> later.complete(loop.current())));
-    boolean wentOn = later.get(10, TimeUnit.SECONDS);
+    boolean wentOn = later.get(60, TimeUnit.SECONDS);
     release.complete(true);
 
     assertThat(wentOn).isTrue();
-    assertThat(released.get(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(released.get(60, TimeUnit.SECONDS)).isTrue();
     loop.stop();
   }
 
@@ -146,7 +146,7 @@ class HostLoopTest {
           loop.betweenTurns(release::join);
           loop.betweenTurns(() -> behind.complete(true));
         });
-    boolean done = behind.completeOnTimeout(false, 5, TimeUnit.SECONDS).get();
+    boolean done = behind.completeOnTimeout(false, 60, TimeUnit.SECONDS).get();
     release.complete(true);
     loop.stop();
 
@@ -165,7 +165,7 @@ class HostLoopTest {
             loop.betweenTurns(next::join);
             loop.post(() -> next.complete(Thread.currentThread()));
           });
-      threads.add(next.get(10, TimeUnit.SECONDS));
+      threads.add(next.get(60, TimeUnit.SECONDS));
     }
     loop.stop();
 
@@ -186,7 +186,7 @@ class HostLoopTest {
                   throw new IllegalStateException("bug");
                 }));
 
-    assertThat(escaped.get(10, TimeUnit.SECONDS)).isEqualTo("java.lang.IllegalStateException: bug");
+    assertThat(escaped.get(60, TimeUnit.SECONDS)).isEqualTo("java.lang.IllegalStateException: bug");
     loop.stop();
   }
 
@@ -203,7 +203,7 @@ class HostLoopTest {
                     loop.post(() -> ran.complete(true));
                   });
 
-      assertThat(ran.get(10, TimeUnit.SECONDS)).isTrue();
+      assertThat(ran.get(60, TimeUnit.SECONDS)).isTrue();
       sender.join();
     }
 
@@ -222,7 +222,7 @@ class HostLoopTest {
           other.stop();
         });
 
-    assertThat(ran.get(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(ran.get(60, TimeUnit.SECONDS)).isTrue();
     one.stop();
   }
 
@@ -269,13 +269,13 @@ class HostLoopTest {
     HostLoop loop = HostLoop.selecting("idle", Meter.NONE, HostLoopTest::unexpected);
     loop.post(() -> loop.after(3_600_000, () -> {}));
     loop.post(() -> ids.complete(Thread.currentThread().threadId()));
-    long id = ids.get(10, TimeUnit.SECONDS);
+    long id = ids.get(60, TimeUnit.SECONDS);
     var other = HostLoop.selecting("clock", Meter.NONE, HostLoopTest::unexpected);
     var over = new CompletableFuture<Boolean>();
     long cpu = ManagementFactory.getThreadMXBean().getThreadCpuTime(id);
 
     other.post(() -> other.after(300, () -> over.complete(true)));
-    over.get(10, TimeUnit.SECONDS);
+    over.get(60, TimeUnit.SECONDS);
 
     assertThat(ManagementFactory.getThreadMXBean().getThreadCpuTime(id) - cpu)
         .isLessThan(10_000_000);

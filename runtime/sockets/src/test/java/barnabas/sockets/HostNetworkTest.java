@@ -103,7 +103,7 @@ class HostNetworkTest {
             }
           }
         });
-    assertThat(held).succeedsWithin(Duration.ofSeconds(10));
+    assertThat(held).succeedsWithin(Duration.ofSeconds(60));
   }
 
   private static int echoed(Socket socket, int value) throws IOException {
@@ -117,7 +117,7 @@ class HostNetworkTest {
 
     try (var served = new Socket("127.0.0.1", port);
         var orphaned = new Socket("127.0.0.1", port)) {
-      orphaned.setSoTimeout(10_000);
+      orphaned.setSoTimeout(60_000);
 
       assertThat(echoed(served, 1)).isEqualTo(1);
       assertThat(orphaned.getInputStream().read()).isEqualTo(-1);

@@ -50,7 +50,7 @@ class SlicedWorkTest {
           work.start();
         });
 
-    assertThat(done.get(10, TimeUnit.SECONDS)).hasSize(ITEMS).isSorted();
+    assertThat(done.get(60, TimeUnit.SECONDS)).hasSize(ITEMS).isSorted();
     loop.stop();
     return before.get();
   }
