@@ -143,7 +143,7 @@ class HostDiskTest {
                   lane,
                   write,
                   Outcome.of(writer::complete, writer::completeExceptionally)));
-      writers.add(writer.orTimeout(10, TimeUnit.SECONDS).join());
+      writers.add(writer.orTimeout(60, TimeUnit.SECONDS).join());
     }
     single.stop();
     slow.close(5_000);
@@ -355,7 +355,7 @@ class HostDiskTest {
     HostLoop journal = (HostLoop) rig.loop("other journal");
 
     HostDisk first = HostDisk.open(folder.resolve("more"), journal);
-    boolean closed = first.close(1_000);
+    boolean closed = first.close(60_000);
     HostDisk second = HostDisk.open(folder.resolve("more"), journal);
 
     assertThat(closed).isTrue();

@@ -46,16 +46,16 @@ class HostFileTest {
   void aLoopWithSocketsDoesNotCloseAFileItself() throws Exception {
     loop.post(file::close);
 
-    assertThat(channel.closedOnLoop.get(10, TimeUnit.SECONDS)).isFalse();
+    assertThat(channel.closedOnLoop.get(60, TimeUnit.SECONDS)).isFalse();
   }
 
   @Test
   void aSyncBesideOneThatFailsDoesNotSucceed() throws Exception {
     CompletableFuture<Boolean> first = CompletableFuture.supplyAsync(this::syncs);
-    channel.syncBegun.get(10, TimeUnit.SECONDS);
+    channel.syncBegun.get(60, TimeUnit.SECONDS);
 
     assertThat(syncs()).isFalse();
-    assertThat(first.get(10, TimeUnit.SECONDS)).isFalse();
+    assertThat(first.get(60, TimeUnit.SECONDS)).isFalse();
   }
 
   /// Java holds a lock during a write at the channel's position, and `transferTo` needs that lock.

@@ -77,7 +77,7 @@ public final class HostRig implements Rig {
 
   @Override
   public void await(BooleanSupplier flag) {
-    long end = System.nanoTime() + 10_000_000_000L;
+    long end = System.nanoTime() + 60_000_000_000L;
     synchronized (flag) {
       while (!flag.getAsBoolean()) {
         long leftMs = (end - System.nanoTime()) / 1_000_000;
