@@ -174,7 +174,8 @@ class LiveSecurityTest {
 
     try (var _ = new Socket("127.0.0.1", port(1));
         var second = new Socket("127.0.0.1", port(1))) {
-      second.setSoTimeout(5_000);
+      // Less than the time to authenticate, after which any connection is closed.
+      second.setSoTimeout(25_000);
       assertThat(second.getInputStream().read()).isEqualTo(-1);
       assertThat(alter("listener.name.sasl_plaintext.max.connections", null)).isNull();
       assertThat(logsIn("alice")).isTrue();
