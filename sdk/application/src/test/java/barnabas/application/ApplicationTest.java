@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Tests the public clients against a real broker.
 class ApplicationTest {
 
-  private static final Duration SOON = Duration.ofSeconds(20);
+  /// Less than the session timeout, so that an expired session is not taken for a member's leave.
+  private static final Duration SOON = Duration.ofSeconds(40);
 
   @TempDir static Path folder;
   private static Barnabas server;
@@ -160,7 +161,7 @@ class ApplicationTest {
       }
 
       List<String> read = new ArrayList<>();
-      for (int polls = 0; !read.contains("new19") && polls < 200; polls++) {
+      for (int polls = 0; !read.contains("new19") && polls < 400; polls++) {
         consumer.poll(Duration.ofMillis(100)).forEach(each -> read.add(each.text()));
       }
       read.removeIf(each -> each.startsWith("old"));

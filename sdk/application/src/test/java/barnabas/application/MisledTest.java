@@ -1,5 +1,6 @@
 package barnabas.application;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.testkit.Barnabas;
@@ -24,13 +25,24 @@ class MisledTest {
     Barnabas server = Barnabas.builder().configs(keys).inFolder(folder).start();
     String address = server.bootstrapServers();
 
-    try (Cluster cluster = Cluster.at(address);
-        Producer producer = cluster.producer(Map.of("delivery.timeout.ms", "1000"))) {
-      assertThatThrownBy(() -> producer.send("t", "value").join())
+    try (Cluster cluster = Cluster.at(address)) {
+      // The delivery timeout may expire before the producer has tried the address.
+      Throwable failure = failureOfSend(cluster, 1_000);
+      for (int ms = 4_000; ms <= 64_000 && !failure.toString().contains(nowhere); ms *= 4) {
+        failure = failureOfSend(cluster, ms);
+      }
+
+      assertThat(failure)
           .hasMessageContaining("broker 1 can't be reached at " + nowhere + " (connection refused)")
           .hasMessageContaining("advertised.listeners");
     } finally {
       server.close();
+    }
+  }
+
+  private static Throwable failureOfSend(Cluster cluster, int timeoutMs) {
+    try (Producer producer = cluster.producer(Map.of("delivery.timeout.ms", "" + timeoutMs))) {
+      return assertThatThrownBy(() -> producer.send("t", "value").join()).actual();
     }
   }
 }

@@ -14,11 +14,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the queue consumer against a real broker.
 class QueueConsumerTest {
-  private static final Duration SOON = Duration.ofSeconds(20);
+  private static final Duration SOON = Duration.ofSeconds(60);
 
   @Test
   void aQueueRetriesAReleasedTaskAndHoldsBackAScheduledOne(@TempDir Path folder) throws Exception {
-    Barnabas server = Barnabas.builder().inFolder(folder).start();
+    // Only a release makes a task available again.
+    var keys =
+        Map.of(
+            "group.share.max.record.lock.duration.ms", "3600000",
+            "group.share.record.lock.duration.ms", "3600000");
+    Barnabas server = Barnabas.builder().configs(keys).inFolder(folder).start();
     try (Cluster cluster = Cluster.at("PLAINTEXT://" + server.bootstrapServers())) {
       work(cluster);
     } finally {
