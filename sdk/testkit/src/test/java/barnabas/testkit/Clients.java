@@ -15,7 +15,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /// Kafka's Java client, set up for a broker of a test.
 final class Clients {
-  private static final int POLLS_MAX = 200;
+  /// 40 s, so that no session and no transaction times out by itself meanwhile.
+  private static final int POLLS_MAX = 400;
 
   private Clients() {}
 

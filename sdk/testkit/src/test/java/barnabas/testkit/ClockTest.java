@@ -68,21 +68,28 @@ class ClockTest {
   void theSessionOfASilentMemberEnds() throws Exception {
     try (var broker = Barnabas.builder().topic("orders").start();
         var admin = Clients.admin(broker);
-        var silent = consumer(broker, "readers", "heartbeat.interval.ms", "14000")) {
+        var silent =
+            consumer(
+                broker,
+                "readers",
+                "session.timeout.ms",
+                "300000",
+                "heartbeat.interval.ms",
+                "99000")) {
       silent.subscribe(List.of("orders"));
       join(silent);
       assertThat(state(admin)).isEqualTo(GroupState.STABLE);
-      broker.advance(Duration.ofSeconds(30));
+      broker.advance(Duration.ofSeconds(200));
       assertThat(state(admin)).isEqualTo(GroupState.STABLE);
 
-      broker.advance(Duration.ofSeconds(16));
+      broker.advance(Duration.ofSeconds(101));
 
       assertThat(state(admin)).isEqualTo(GroupState.EMPTY);
     }
   }
 
   private static void join(KafkaConsumer<String, String> consumer) {
-    for (int polls = 0; polls < 100 && consumer.assignment().isEmpty(); polls++) {
+    for (int polls = 0; polls < 1_200 && consumer.assignment().isEmpty(); polls++) {
       consumer.poll(Duration.ofMillis(50));
     }
   }

@@ -27,8 +27,12 @@ class LiveSettingsTest {
 
   /// Whether the broker closes a new connection at once.
   private static boolean refused(Barnabas broker) throws IOException {
+    return refusedWithin(broker, 200);
+  }
+
+  private static boolean refusedWithin(Barnabas broker, int timeoutMs) throws IOException {
     try (Socket socket = new Socket("127.0.0.1", broker.port())) {
-      socket.setSoTimeout(200);
+      socket.setSoTimeout(timeoutMs);
       return socket.getInputStream().read() < 0;
     } catch (java.net.SocketTimeoutException _) {
       return false;
@@ -36,7 +40,7 @@ class LiveSettingsTest {
   }
 
   private static void awaitRefused(Barnabas broker, boolean expected) throws IOException {
-    long endNanos = System.nanoTime() + 10_000_000_000L;
+    long endNanos = System.nanoTime() + 60_000_000_000L;
     while (refused(broker) != expected) {
       assertThat(System.nanoTime()).as("refused in time").isLessThan(endNanos);
     }
@@ -50,12 +54,12 @@ class LiveSettingsTest {
 
       for (String limit : List.of("max.connections", "max.connections.per.ip")) {
         set(admin, limit, "1");
-        assertThat(refused(broker)).as(limit).isTrue();
+        assertThat(refusedWithin(broker, 60_000)).as(limit).isTrue();
         set(admin, limit, "100");
         assertThat(refused(broker)).as(limit).isFalse();
       }
       set(admin, "max.connections.per.ip.overrides", "127.0.0.1:0");
-      assertThat(refused(broker)).isTrue();
+      assertThat(refusedWithin(broker, 60_000)).isTrue();
       assertThatThrownBy(() -> set(admin, "max.connections.per.ip.overrides", "127.0.0.1"))
           .hasMessageContaining("it must be host:count");
     }

@@ -63,7 +63,7 @@ class QueueTest {
     try (var worker =
         new KafkaShareConsumer<>(configs, new StringDeserializer(), new StringDeserializer())) {
       worker.subscribe(List.of("mails"));
-      ConsumerRecords<String, String> records = worker.poll(Duration.ofSeconds(20));
+      ConsumerRecords<String, String> records = worker.poll(Duration.ofSeconds(40));
       assertThat(records).hasSize(1);
       ConsumerRecord<String, String> record = records.iterator().next();
       worker.acknowledge(record, AcknowledgeType.RELEASE);

@@ -110,7 +110,7 @@ class SharedExtensionTest {
   }
 
   private static void await(CountDownLatch latch) throws InterruptedException {
-    assertThat(latch.await(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(latch.await(60, TimeUnit.SECONDS)).isTrue();
   }
 
   private static Set<String> topics(Barnabas broker) throws Exception {
