@@ -115,8 +115,9 @@ class RecordsTest {
             .toArray(String[]::new));
 
     List<String> found =
-        api.get("topics/clocks/records?time=1970-01-01T00:00:00.600Z&limit=1000")
-            .findValuesAsText("offset");
+        records("clocks", "time=1970-01-01T00:00:00.600Z&limit=1000").stream()
+            .map(each -> each.path("offset").asText())
+            .toList();
 
     assertThat(found).hasSize(600).startsWith("600").doesNotContain("3");
   }
