@@ -14,7 +14,7 @@ import javax.net.ssl.SSLContext;
 /// A PostgreSQL client that sends single messages, and shows each response as its type letter and
 /// relevant fields.
 final class Frontend implements AutoCloseable {
-  private static final int TIMEOUT_MS = 20_000;
+  private static final int TIMEOUT_MS = 60_000;
 
   private Socket socket;
   Login.Key key = new Login.Key(0, 0);

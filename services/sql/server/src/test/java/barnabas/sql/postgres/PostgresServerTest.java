@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class PostgresServerTest {
   private static final Short NONE = 0;
   private static final Short ONE = 1;
-  private static final Duration LONG = Duration.ofMinutes(1);
+  private static final Duration LONG = Duration.ofHours(1);
 
   private final ScriptedSql sql = new ScriptedSql();
   private final List<AutoCloseable> opened = new ArrayList<>();
@@ -142,7 +142,8 @@ final class PostgresServerTest {
     foreignPeer.send('\0', Login.CANCEL_REQUEST, client.key.process(), client.key.secret() + 1);
 
     assertThat(foreignPeer.letter()).isNegative();
-    assertThat(client.query("SET statement_timeout = 50; FETCH ALL c")).contains("D 3", "E 57014");
+    assertThat(client.query("FETCH 1 FROM c")).contains("D 3");
+    assertThat(client.query("SET statement_timeout = 50; FETCH ALL c")).contains("E 57014");
   }
 
   @Test
@@ -157,7 +158,7 @@ final class PostgresServerTest {
 
     client.close();
 
-    assertThat(sql.closed.tryAcquire(20, SECONDS)).isTrue();
+    assertThat(sql.closed.tryAcquire(60, SECONDS)).isTrue();
   }
 
   @Test

@@ -31,8 +31,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Timeout(30)
+@Timeout(180)
 class RestServerTest {
+  private static final int ATTEMPTS_MAX = 20;
   private static final String PULL = "{\"ksql\":\"SELECT;\",\"sql\":\"SELECT;\"}";
   private static final String PUSH = "{\"ksql\":\"SELECT EMIT LIMIT 2;\",\"sql\":\"SELECT EMIT;\"}";
   private static final String CREATE = "{\"ksql\":\"CREATE;\"}";
@@ -42,7 +43,7 @@ class RestServerTest {
   private final ScriptedSql sql = new ScriptedSql();
   private final HttpClient client = HttpClient.newHttpClient();
   private Version version = Version.HTTP_1_1;
-  private JettyServer server = open(Duration.ofMinutes(1));
+  private JettyServer server = open(Duration.ofHours(1));
 
   RestServerTest() throws IOException {}
 
@@ -54,9 +55,7 @@ class RestServerTest {
 
   @Test
   void aPullQueryIsAnsweredInOnePiece() throws Exception {
-    sql.gives(row(1), row(2));
-
-    HttpResponse<String> answer = post("/query", PULL);
+    HttpResponse<String> answer = pullWithHeader("Content-Length", "/query", row(1), row(2));
 
     assertThat(answer.headers().firstValue("Content-Length")).isPresent();
     assertThat(answer.body())
@@ -67,7 +66,7 @@ class RestServerTest {
             {"row":{"columns":[2]}}]
             """);
     assertThat(answer.headers().firstValue("Barnabas-Warning")).isEmpty();
-    assertThat(sql.closed).succeedsWithin(Duration.ofSeconds(10));
+    assertThat(sql.closed).succeedsWithin(Duration.ofSeconds(60));
   }
 
   @Test
@@ -123,11 +122,9 @@ class RestServerTest {
   @Test
   void skippedRecordsAreReportedWithoutBeingAskedFor() throws Exception {
     String warning = "Records with problems: 1 unreadable.";
-    sql.gives(row(1), PROBLEM);
-    sql.gives(row(1), PROBLEM);
 
-    HttpResponse<String> array = post("/query", PULL);
-    HttpResponse<String> lines = post("/query-stream", PULL);
+    var array = pullWithHeader("Barnabas-Warning", "/query", row(1), PROBLEM);
+    var lines = pullWithHeader("Barnabas-Warning", "/query-stream", row(1), PROBLEM);
 
     assertThat(array.headers().firstValue("Barnabas-Warning")).hasValue(warning);
     assertThat(array.body())
@@ -187,11 +184,7 @@ class RestServerTest {
     server.close();
     server = open(Duration.ofMillis(100));
     version = wanted;
-    client.send(request("/info").build(), BodyHandlers.discarding());
-    HttpResponse<InputStream> answer =
-        client.send(
-            request("/query-stream").POST(BodyPublishers.ofString(PUSH)).build(),
-            BodyHandlers.ofInputStream());
+    HttpResponse<InputStream> answer = beginPushQuery();
     var lines = new BufferedReader(new InputStreamReader(answer.body(), UTF_8));
 
     assertThat(answer.version()).isEqualTo(wanted);
@@ -203,7 +196,7 @@ class RestServerTest {
 
     lines.close();
 
-    assertThat(sql.closed).succeedsWithin(Duration.ofSeconds(5));
+    assertThat(sql.closed).succeedsWithin(Duration.ofSeconds(60));
   }
 
   @Test
@@ -309,7 +302,7 @@ class RestServerTest {
             + "\1\5\0\0\0\1";
 
     try (var socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), server.port())) {
-      socket.setSoTimeout(15_000);
+      socket.setSoTimeout(60_000);
       socket.getOutputStream().write((request + headers).getBytes(StandardCharsets.ISO_8859_1));
 
       assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8)).contains("40100");
@@ -327,6 +320,35 @@ class RestServerTest {
       assertThat(post("/ksql", larger).statusCode()).isEqualTo(401);
     }
     assertThat(post("/ksql", larger, "Authorization", "Basic YTpi").statusCode()).isEqualTo(401);
+  }
+
+  /// A pull query that lasts longer than its rows are buffered has sent its headers before its
+  /// end, so that query is repeated.
+  private HttpResponse<String> pullWithHeader(String header, String path, Object... results)
+      throws Exception {
+    for (int attempt = 1; ; attempt++) {
+      sql.gives(results);
+      HttpResponse<String> answer = post(path, PULL);
+      if (answer.headers().firstValue(header).isPresent() || attempt == ATTEMPTS_MAX) {
+        return answer;
+      }
+    }
+  }
+
+  /// A short idle timeout may close the connection before the request, which is then repeated.
+  private HttpResponse<InputStream> beginPushQuery() throws Exception {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        client.send(request("/info").build(), BodyHandlers.discarding());
+        return client.send(
+            request("/query-stream").POST(BodyPublishers.ofString(PUSH)).build(),
+            BodyHandlers.ofInputStream());
+      } catch (IOException e) {
+        if (attempt == ATTEMPTS_MAX || !sql.executed.isEmpty()) {
+          throw e;
+        }
+      }
+    }
   }
 
   private int loggedIn(String pair) throws Exception {

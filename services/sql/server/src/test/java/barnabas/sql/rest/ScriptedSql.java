@@ -64,6 +64,7 @@ final class ScriptedSql implements Sql, Cursor, Authenticator {
       throw SqlRefusal.unknown(SqlRefusal.Missing.OTHER, "It is missing.");
     }
     executed.add(statement);
+    counters = QueryCounters.NONE;
     if (statement.contains("IF NOT EXISTS")) {
       return new Answer.Done(
           "stream/`S`/create", "Cannot add stream 'S'.", null, 1, List.of(), true);

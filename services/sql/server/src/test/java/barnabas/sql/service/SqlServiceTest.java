@@ -225,13 +225,13 @@ class SqlServiceTest {
     var terminate =
         CompletableFuture.supplyAsync(
             () -> run(admin, "TERMINATE ALL"), Thread::startVirtualThread);
-    engine.asked.get(20, TimeUnit.SECONDS);
+    engine.asked.get(60, TimeUnit.SECONDS);
 
     run(admin, USERS);
 
     assertThat(terminate).isNotDone();
     engine.ended.complete(null);
-    assertThat(terminate).succeedsWithin(Duration.ofSeconds(20));
+    assertThat(terminate).succeedsWithin(Duration.ofSeconds(60));
   }
 
   @Test

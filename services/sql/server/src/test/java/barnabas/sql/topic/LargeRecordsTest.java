@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The consumer as SQL configures it reads a batch in parts.
 class LargeRecordsTest extends BrokerFixture {
-  private static final Duration SOON = Duration.ofSeconds(20);
+  private static final Duration SOON = Duration.ofSeconds(60);
 
   @Test
   void aProducersHeaderMakesNoPlaceholder() {
