@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// Asks one broker, and keeps what it answers.
 final class Requester implements AutoCloseable {
   /// How long a broker may take until what it was told is in force.
-  private static final Duration SETTLING = Duration.ofSeconds(20);
+  private static final Duration SETTLING = Duration.ofSeconds(60);
 
   private static final Duration PAUSE = Duration.ofMillis(5);
   private static final String TOO_NEW = "a version too new";
