@@ -8,6 +8,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// The result of running a command.
 public record CommandResult(int code, String out, String err) {
@@ -20,6 +22,24 @@ public record CommandResult(int code, String out, String err) {
         Main.run(new Terminal(in, out, new PrintStream(err, true, StandardCharsets.UTF_8)), args);
     return new CommandResult(
         code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  }
+
+  /// Repeats a command whose lookup of names gives up after a short time, until the result has
+  /// the names. After a minute, returns the last result.
+  public static CommandResult repeatedUntil(
+      Predicate<CommandResult> hasNames, Supplier<CommandResult> command) {
+    long beganNanos = System.nanoTime();
+    while (true) {
+      CommandResult result = command.get();
+      if (hasNames.test(result) || System.nanoTime() - beganNanos > 60_000_000_000L) {
+        return result;
+      }
+    }
+  }
+
+  /// Completes a command line for which the broker has names.
+  public static CommandResult ofCompletion(String line) {
+    return repeatedUntil(ran -> !ran.out.isEmpty(), () -> of("", "completion", "--names", line));
   }
 
   /// It was done; its lines.

@@ -95,8 +95,11 @@ class CompletionCommandTest {
         "./barnabas topics list -b BROKER |"
       })
   void namesOfTopicsAndGroupsAreThoseOfTheBrokerThatTheLineNames(String line, String names) {
+    String typed = line.replace("BROKER", broker.address);
     CommandResult ran =
-        CommandResult.of("", "completion", "--names", line.replace("BROKER", broker.address));
+        names == null
+            ? CommandResult.of("", "completion", "--names", typed)
+            : CommandResult.ofCompletion(typed);
 
     assertThat(String.join(" ", ran.done())).isEqualTo(names == null ? "" : names);
   }

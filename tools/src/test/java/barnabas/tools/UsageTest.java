@@ -254,7 +254,8 @@ class UsageTest {
     assertThat(ran.refused())
         .contains("no broker answers at 127.0.0.1:" + port + " (connection refused)")
         .contains("./barnabas start", "keeps its port closed until it has its quorum");
-    assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(5));
+    // Less than the default of default.api.timeout.ms.
+    assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(12));
   }
 
   @Test

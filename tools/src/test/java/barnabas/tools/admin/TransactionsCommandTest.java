@@ -81,7 +81,7 @@ public class TransactionsCommandTest {
     assertThat(run("transactions abort slow").refused()).contains("no transaction to abort");
     assertThat(run("transactions abort slo").refused()).contains("no transactional id slo");
     String line = "barnabas transactions abort -b " + broker.address + " s";
-    assertThat(CommandResult.of("", "completion", "--names", line).done()).containsExactly("slow");
+    assertThat(CommandResult.ofCompletion(line).done()).containsExactly("slow");
   }
 
   @Test

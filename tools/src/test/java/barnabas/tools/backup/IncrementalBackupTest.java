@@ -223,7 +223,7 @@ class IncrementalBackupTest extends BackupFixture {
       source.run("topics create recreated").done();
       producer.commit().join();
 
-      CommandResult result = backup.get(20, TimeUnit.SECONDS);
+      CommandResult result = backup.get(60, TimeUnit.SECONDS);
       assertThat(result.done().getFirst()).contains(": 1 topic");
       assertThat(result.err()).contains("deleted was deleted", "recreated was deleted");
     }

@@ -64,8 +64,7 @@ class SchemasCommandTest {
     assertThat(schemas("show", "shown", "9").refused()).contains("its latest is 2");
     assertThat(schemas("show", "--id", "99999").refused()).contains("no schema with the id");
     String typed = "barnabas schemas show -b " + broker.address + " show";
-    assertThat(CommandResult.of("", "completion", "--names", typed).done())
-        .containsExactly("shown");
+    assertThat(CommandResult.ofCompletion(typed).done()).containsExactly("shown");
   }
 
   @Test
