@@ -49,7 +49,7 @@ public final class Broker implements AutoCloseable {
     System.arraycopy(args, 0, all, 0, args.length);
     all[args.length] = "-b";
     all[args.length + 1] = address;
-    return CommandResult.of(text, all);
+    return CommandResult.patiently(text, all);
   }
 
   @Override

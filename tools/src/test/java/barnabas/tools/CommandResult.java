@@ -7,6 +7,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -22,6 +23,18 @@ public record CommandResult(int code, String out, String err) {
         Main.run(new Terminal(in, out, new PrintStream(err, true, StandardCharsets.UTF_8)), args);
     return new CommandResult(
         code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  }
+
+  /// For a broker that runs. By default, a command gives up if the broker's first response takes
+  /// two seconds. A command with a file of properties or a request timeout runs unchanged.
+  public static CommandResult patiently(String input, String... args) {
+    List<String> all = new ArrayList<>(List.of(args));
+    if (all.stream().noneMatch(arg -> arg.matches("(--command-config|request\\.timeout).*"))) {
+      all.add("--property=request.timeout.ms=30000");
+      all.add("--property=socket.connection.setup.timeout.ms=30000");
+      all.add("--property=connection.silence.ms=30000");
+    }
+    return of(input, all.toArray(String[]::new));
   }
 
   /// Repeats a command whose lookup of names gives up after a short time, until the result has

@@ -89,7 +89,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public CommandResult input(String text, String command) {
-    return CommandResult.of(text, (command + " -b " + address).split(" ", -1));
+    return CommandResult.patiently(text, (command + " -b " + address).split(" ", -1));
   }
 
   /// Writes one batch.
