@@ -138,6 +138,7 @@ class Values(unittest.TestCase):
                 (tiered_in("store"), "below a writable mountPath"),
                 (tiered_in("/store", readOnly=True), "below a writable mountPath"),
                 ({"backup": {"url": "/tmp/backups"}}, "below a writable mountPath"),
+                ({"security": SECURITY, "backup": {"url": "s3://backups/main"}}, "backup.passwordSecret"),
                 ({"replicas": 6, "scaleDownTo": 3}, "scaleDownTo differs"),
                 ({"config": {"log.dirs": "/tmp"}}, "sets log.dirs itself"),
                 ({"config": {"listeners": "A://:1"}}, "sets listeners itself")):

@@ -6,6 +6,9 @@
 {{- if not (include "barnabas.isStore" $backup) -}}
 {{- fail "backup.url: a folder must be below a writable mountPath of backup.volumeMounts" -}}
 {{- end -}}
+{{- if and $security.enabled (not $backup.passwordSecret) (not (has "--unencrypted" ($backup.options | default list))) -}}
+{{- fail "backups contain the hashes of passwords: set backup.passwordSecret, or add --unencrypted to backup.options" -}}
+{{- end -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:

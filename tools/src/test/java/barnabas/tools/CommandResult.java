@@ -37,8 +37,8 @@ public record CommandResult(int code, String out, String err) {
     return of(input, all.toArray(String[]::new));
   }
 
-  /// Repeats a command whose lookup of names gives up after a short time, until the result has
-  /// the names. After a minute, returns the last result.
+  /// Repeats a command whose lookup of names gives up after a short time, until the result has the
+  /// names. After a minute, returns the last result.
   public static CommandResult repeatedUntil(
       Predicate<CommandResult> hasNames, Supplier<CommandResult> command) {
     long beganNanos = System.nanoTime();

@@ -322,8 +322,8 @@ class RestServerTest {
     assertThat(post("/ksql", larger, "Authorization", "Basic YTpi").statusCode()).isEqualTo(401);
   }
 
-  /// A pull query that lasts longer than its rows are buffered has sent its headers before its
-  /// end, so that query is repeated.
+  /// A pull query that lasts longer than its rows are buffered has sent its headers before its end,
+  /// so that query is repeated.
   private HttpResponse<String> pullWithHeader(String header, String path, Object... results)
       throws Exception {
     for (int attempt = 1; ; attempt++) {
