@@ -4,7 +4,9 @@ import barnabas.host.disk.FileOptimizations;
 import barnabas.host.disk.Lane;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /// The native [FileOptimizations] of one log directory: huge pages, gradual deletion, page cache
@@ -40,6 +42,11 @@ public final class NativeFileOptimizations implements FileOptimizations {
   @Override
   public void unlink(Path path, Unlink operation) throws IOException {
     deletion.unlink(path, operation);
+  }
+
+  @Override
+  public void move(Path source, Path target) throws IOException {
+    Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
   }
 
   @Override

@@ -3,8 +3,12 @@ package barnabas.host.disk;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.UUID;
 
 /// File operations that the standalone broker optimizes with native calls. The defaults work on
 /// Java 21, which the testkit targets.
@@ -24,6 +28,31 @@ public interface FileOptimizations {
   /// Runs an operation that takes the name `path` from its file, if there is one.
   default void unlink(Path path, Unlink operation) throws IOException {
     operation.run();
+  }
+
+  /// Windows renames an open file, but neither replaces one nor renames a folder that has one. The
+  /// steps that do the same there are not atomic. So only the testkit takes them, and the
+  /// standalone broker's rename is atomic or fails.
+  default void move(Path source, Path target) throws IOException {
+    try {
+      Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+    } catch (AccessDeniedException refused) {
+      if (Files.isDirectory(source)) {
+        Files.createDirectory(target);
+        for (String name : HostFolder.names(source)) {
+          move(source.resolve(name), target.resolve(name));
+        }
+        Files.delete(source);
+      } else if (Files.exists(target)) {
+        Path replaced =
+            target.resolveSibling(target.getFileName() + "." + UUID.randomUUID() + ".replaced");
+        Files.move(target, replaced, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+        Files.delete(replaced);
+      } else {
+        throw refused;
+      }
+    }
   }
 
   /// Whether [#syncFileSystem] works for the file system that holds a folder. Must be called before

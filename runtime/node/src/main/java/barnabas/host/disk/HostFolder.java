@@ -10,18 +10,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -164,32 +161,7 @@ public final class HostFolder implements Folder {
   public void rename(String from, String to) throws IOException {
     Path source = resolve(from);
     Path target = resolve(to);
-    means.unlink(target, () -> move(source, target));
-  }
-
-  /// Windows renames an open file, but neither replaces one nor renames a folder that has one. The
-  /// steps that do the same there are not atomic. Recovery completes a segment's replacement from
-  /// its marker, and deletes the rest of a deleted topic's folder.
-  private static void move(Path source, Path target) throws IOException {
-    try {
-      Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
-    } catch (AccessDeniedException refused) {
-      if (Files.isDirectory(source)) {
-        Files.createDirectory(target);
-        for (String name : names(source)) {
-          move(source.resolve(name), target.resolve(name));
-        }
-        Files.delete(source);
-      } else if (exists(target)) {
-        Path replaced =
-            target.resolveSibling(target.getFileName() + "." + UUID.randomUUID() + ".replaced");
-        Files.move(target, replaced, StandardCopyOption.ATOMIC_MOVE);
-        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
-        Files.delete(replaced);
-      } else {
-        throw refused;
-      }
-    }
+    means.unlink(target, () -> means.move(source, target));
   }
 
   @Override
