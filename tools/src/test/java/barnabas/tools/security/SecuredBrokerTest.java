@@ -26,6 +26,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The broker that `secure` sets up, used by the tools and by the Java client.
 @Tag("slow")
@@ -186,6 +188,25 @@ class SecuredBrokerTest {
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-r-----");
     assertThat(PropertiesFile.read(file)).containsEntry("sasl.mechanism", "SCRAM-SHA-256");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SCRAM-SHA-256", "SCRAM-SHA-512"})
+  void aUserWhoChangesItsOwnPasswordKeepsNoOldOne(String mechanism) {
+    Path file = temporary.resolve(mechanism);
+    String user = "own-" + mechanism;
+    administer(
+            "users add %s --generate --write-config %s -X sasl.mechanism=%s"
+                .formatted(user, file, mechanism))
+        .done();
+    administer("acls add --user %s --cluster --operation all".formatted(user)).done();
+
+    as(file, "", "users password %s --generate --write-config %s".formatted(user, file)).done();
+
+    as(file, "", "users list -X sasl.mechanism=SCRAM-SHA-256").done();
+    as(file, "", "users list -X sasl.mechanism=SCRAM-SHA-512").done();
+    as(file, "", "users remove --force " + user).done();
+    assertThat(administer("users list").out()).doesNotContain(user);
   }
 
   @Test

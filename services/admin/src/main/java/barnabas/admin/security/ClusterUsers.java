@@ -12,8 +12,11 @@ import barnabas.metadata.acl.Permission;
 import barnabas.metadata.acl.Subjects;
 import barnabas.sockets.HostRandomness;
 import barnabas.wire.ErrorCode;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 
 /// Reads and changes a running cluster's SCRAM users.
 public final class ClusterUsers {
@@ -27,7 +30,7 @@ public final class ClusterUsers {
 
   /// A request may name a user only once.
   public static void set(BlockingAdmin admin, String user, Secret password, int iterations) {
-    for (Scram scram : Scram.values()) {
+    for (Scram scram : Stream.of(Scram.values()).sorted(inUseLast(admin)).toList()) {
       byte[] salt = Scram.salt(new HostRandomness());
       byte[] salted = scram.saltedPassword(password, salt, iterations);
       var credential = new Credential(user, scram, iterations);
@@ -85,9 +88,13 @@ public final class ClusterUsers {
     return own;
   }
 
+  /// A user's credentials, in the order in which to delete them.
   public static List<Credential> existing(BlockingAdmin admin, String user) {
     List<Credential> own =
-        credentials(admin).stream().filter(one -> one.user().equals(user)).toList();
+        credentials(admin).stream()
+            .filter(one -> one.user().equals(user))
+            .sorted(Comparator.comparing(Credential::scram, inUseLast(admin)))
+            .toList();
     if (own.isEmpty()) {
       throw new ToolFailure("there is no user " + user + "; './barnabas users list' shows them");
     }
@@ -96,5 +103,12 @@ public final class ClusterUsers {
 
   public static List<Credential> credentials(BlockingAdmin admin) {
     return admin.ask((one, reply) -> new UserAdmin(one).list(reply));
+  }
+
+  /// A broker closes the connections of a credential that changes, which may be the caller's own.
+  /// PLAIN uses the credential of SHA-512.
+  private static Comparator<Scram> inUseLast(BlockingAdmin admin) {
+    Scram used = Objects.requireNonNullElse(admin.scram(), Scram.SHA_512);
+    return Comparator.comparing(used::equals);
   }
 }
