@@ -106,7 +106,7 @@ public final class ConnectAddCommand implements Runnable {
         // With Debezium's default of 500 ms, a change may take over a second to reach its topic.
         settings.putIfAbsent("poll.interval.ms", "50");
       }
-      if (options.check(rest, settings, terminal)) {
+      if (options.check(rest, settings, Map.of(), terminal)) {
         DeadLetterTopic.create(workers.admin(), settings);
         create(workers, connector, settings);
         ConnectorStateWait.await(workers, connector.strip(), "added", terminal, "STOPPED");

@@ -1,5 +1,6 @@
 package barnabas.tools.connect;
 
+import barnabas.admin.text.ToolFailure;
 import barnabas.connect.ConnectorDefaults;
 import barnabas.tools.output.Terminal;
 import java.nio.file.Path;
@@ -53,7 +54,8 @@ final class SettingOptions {
       String done,
       Terminal terminal) {
     ConnectRest rest = workers.any();
-    if (check(rest, all, terminal)) {
+    Map<String, String> stored = rest.get(ConnectRest.path(name) + "/config").texts();
+    if (check(rest, all, stored, terminal)) {
       rest.send("PUT", ConnectRest.path(name) + "/config", all);
       // Connect restarts a task only if its own settings have changed.
       rest.send(
@@ -62,13 +64,16 @@ final class SettingOptions {
     }
   }
 
+  /// @param stored the connector's present settings; empty for a new connector
   /// @return whether the settings should be stored
-  boolean check(ConnectRest rest, Map<String, String> all, Terminal terminal) {
+  boolean check(
+      ConnectRest rest, Map<String, String> all, Map<String, String> stored, Terminal terminal) {
     ConnectorSettings.check(rest, all, terminal);
+    if (stored.isEmpty() && ConnectorDefaults.undecided(all) instanceof String reason) {
+      throw new ToolFailure(reason);
+    }
     if (dryRun) {
-      Map<String, String> stored = ConnectorDefaults.missingFrom(all);
-      stored.putAll(all);
-      ConnectorSettings.print(stored, terminal);
+      ConnectorSettings.print(ConnectorDefaults.complete(all, stored), terminal);
     }
     return !dryRun;
   }

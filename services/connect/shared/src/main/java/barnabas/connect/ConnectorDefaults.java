@@ -5,26 +5,67 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The settings that a connector gets where the default of Connect or of a plugin would lose or
-/// change data. A setting that the user has given always stays.
+/// change data. A setting that the user has given always stays. A default is decided anew at each
+/// change, so it does not outlast the settings that it rests on.
 public final class ConnectorDefaults {
   /// With `true`, the default of Kafka and Debezium, a null becomes its field's default value.
   public static final String REPLACE_NULL = "replace.null.with.default";
 
+  /// Lists the stored settings that are defaults, and not the user's own.
+  public static final String ADDED = "barnabas.defaults";
+
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
   private static final String TOPICS = "topic.creation.default.";
+
+  private static final String SKIPPED = "skipped.operations";
+  private static final String TRUNCATE = "truncate.enabled";
 
   private final Map<String, String> given;
   private final SortedMap<String, String> missing = new TreeMap<>();
 
-  private ConnectorDefaults(Map<String, String> given) {
+  /// Whether a connector's topics may be older than these defaults, and so be compacted.
+  private final boolean hasOlderTopics;
+
+  private ConnectorDefaults(Map<String, String> given, boolean hasOlderTopics) {
     this.given = given;
+    this.hasOlderTopics = hasOlderTopics;
   }
 
-  /// The defaults that these settings lack.
-  public static SortedMap<String, String> missingFrom(Map<String, String> settings) {
-    var defaults = new ConnectorDefaults(settings);
+  /// The settings to store for a request.
+  ///
+  /// @param asked may repeat the stored settings, with their defaults
+  /// @param stored the connector's present settings; empty for a new connector
+  public static SortedMap<String, String> complete(
+      Map<String, String> asked, Map<String, String> stored) {
+    List<String> added = List.of(stored.getOrDefault(ADDED, "").split(",", -1));
+    SortedMap<String, String> all = new TreeMap<>(asked);
+    if (all.remove(ADDED) != null) {
+      added.forEach(key -> all.remove(key, stored.get(key)));
+    }
+    SortedMap<String, String> missing =
+        missingFrom(all, !stored.isEmpty() && !added.contains(SKIPPED));
+    all.putAll(missing);
+    if (!missing.isEmpty()) {
+      all.put(ADDED, String.join(",", missing.keySet()));
+    }
+    return all;
+  }
+
+  /// Why these settings need the user's decision; null if they don't.
+  public static @Nullable String undecided(Map<String, String> settings) {
+    var defaults = new ConnectorDefaults(complete(settings, Map.of()), false);
+    return defaults.appliesDeletions() && !defaults.given.containsKey(TRUNCATE)
+        ? "a TRUNCATE of the source would either leave its rows in the sink's table, or delete those of other sources too; set %s=true if only one source table is written to it, and false otherwise"
+            .formatted(TRUNCATE)
+        : null;
+  }
+
+  private static SortedMap<String, String> missingFrom(
+      Map<String, String> settings, boolean hasOlderTopics) {
+    var defaults = new ConnectorDefaults(settings, hasOlderTopics);
     defaults.keepNulls();
     if (defaults.text("errors.tolerance").equalsIgnoreCase("all")) {
       // Otherwise good records are skipped while the schema registry is down.
@@ -52,7 +93,7 @@ public final class ConnectorDefaults {
     if (name.matches(
         "(org\\.apache\\.kafka\\.connect\\.mirror\\.)?Mirror(Source|Checkpoint|Heartbeat)")) {
       copyBytes(name.endsWith("Source"));
-    } else if (name.matches("(io\\.debezium\\.connector\\.jdbc\\.)?JdbcSink")) {
+    } else if (appliesDeletions()) {
       applyTruncates();
     } else if (name.matches("io\\.debezium\\..*(?<!Sink)|Postgres|MariaDb|MySql")) {
       keepChanges();
@@ -72,14 +113,18 @@ public final class ConnectorDefaults {
     }
   }
 
-  /// Not for a table that several topics share: it would lose the rows of the other topics.
+  private boolean appliesDeletions() {
+    return text("connector.class")
+            .matches("(io\\.debezium\\.connector\\.jdbc\\.)?JdbcSink(Connector)?")
+        && text("delete.enabled").equalsIgnoreCase("true");
+  }
+
+  /// Only for a table that is named after its topic. Other topics or connectors may write to any
+  /// other, and would lose their rows.
   private void applyTruncates() {
     String table = given.getOrDefault("collection.name.format", text("table.name.format"));
-    boolean ownTable =
-        text("topics").matches("[^,]+")
-            || ((table.isEmpty() || table.contains("${topic}")) && text("transforms").isEmpty());
-    if (ownTable && text("delete.enabled").equalsIgnoreCase("true")) {
-      add("truncate.enabled", "true");
+    if ((table.isEmpty() || table.contains("${topic}")) && !hasTransform(".*Router")) {
+      add(TRUNCATE, "true");
     }
   }
 
@@ -88,14 +133,25 @@ public final class ConnectorDefaults {
   private void keepChanges() {
     add(TOPICS + "partitions", "-1");
     add(TOPICS + "replication.factor", "-1");
+    List<String> policies =
+        given.keySet().stream()
+            .filter(key -> key.matches("topic\\.creation\\..*\\.cleanup\\.policy"))
+            .map(this::text)
+            .toList();
     if (!given.containsKey(TOPICS + "cleanup.policy")) {
       add(TOPICS + "retention.ms", "-1");
       add(TOPICS + "retention.bytes", "-1");
     }
-    boolean outbox = transforms().anyMatch(each -> text(each + ".type").endsWith("EventRouter"));
-    if (!outbox && !text(TOPICS + "cleanup.policy").contains("compact")) {
-      add("skipped.operations", "none");
+    // With these transforms, a topic has the rows of several tables, or no rows at all.
+    if (!hasOlderTopics
+        && !hasTransform(".*(EventRouter|LogicalTableRouter)")
+        && policies.stream().noneMatch(policy -> policy.contains("compact"))) {
+      add(SKIPPED, "none");
     }
+  }
+
+  private boolean hasTransform(String typePattern) {
+    return transforms().anyMatch(each -> text(each + ".type").matches(typePattern));
   }
 
   /// PostgreSQL's log lacks a large (TOAST) value that an update has not changed.

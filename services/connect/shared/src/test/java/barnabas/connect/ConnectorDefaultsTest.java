@@ -1,9 +1,10 @@
 package barnabas.connect;
 
-import static barnabas.connect.ConnectorDefaults.missingFrom;
+import static barnabas.connect.ConnectorDefaults.complete;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ConnectorDefaultsTest {
@@ -38,20 +39,45 @@ class ConnectorDefaultsTest {
   }
 
   @Test
-  void aTableThatTopicsShareIsNotTruncated() {
-    assertThat(missingFrom(jdbcSink("a"))).containsOnlyKeys("truncate.enabled");
-    assertThat(missingFrom(jdbcSink("a,b"))).isEmpty();
+  void onlyATableThatIsNamedAfterItsTopicIsTruncatedWithoutADecision() {
+    assertThat(missingFrom(jdbcSink("${topic}"))).containsOnlyKeys("truncate.enabled");
+    assertThat(ConnectorDefaults.undecided(jdbcSink("${topic}"))).isNull();
+    assertThat(missingFrom(jdbcSink("orders"))).isEmpty();
+    assertThat(ConnectorDefaults.undecided(jdbcSink("orders"))).contains("truncate.enabled=true");
   }
 
-  private static Map<String, String> jdbcSink(String topics) {
+  @Test
+  void aDefaultEndsWithTheSettingsThatItRestsOn() {
+    Map<String, String> stored = complete(jdbcSink("${topic}"), Map.of());
+    Map<String, String> asked = new TreeMap<>(stored);
+    asked.putAll(jdbcSink("all"));
+
+    assertThat(complete(stored, stored)).isEqualTo(stored);
+    assertThat(complete(asked, stored)).isEqualTo(jdbcSink("all"));
+  }
+
+  @Test
+  void onlyANewSourceSendsTruncateEventsSinceOlderTopicsMayBeCompacted() {
+    Map<String, String> own = Map.of(CLASS, "PostgresConnector");
+
+    assertThat(complete(own, complete(own, Map.of()))).containsKey("skipped.operations");
+    assertThat(complete(own, own)).doesNotContainKey("skipped.operations");
+  }
+
+  private static Map<String, String> missingFrom(Map<String, String> given) {
+    Map<String, String> all = complete(given, Map.of());
+    all.keySet().removeAll(given.keySet());
+    all.remove(ConnectorDefaults.ADDED);
+    return all;
+  }
+
+  private static Map<String, String> jdbcSink(String table) {
     return Map.of(
         CLASS,
         "io.debezium.connector.jdbc.JdbcSinkConnector",
         "delete.enabled",
         "true",
         "collection.name.format",
-        "orders",
-        "topics",
-        topics);
+        table);
   }
 }

@@ -236,6 +236,7 @@ final class PostgresPipelineTest {
         insert.mode=upsert
         primary.key.mode=record_key
         delete.enabled=true
+        truncate.enabled=true
         schema.evolution=basic
         hibernate.boot.allow_jdbc_metadata_access=require
         """

@@ -44,7 +44,10 @@ final class ConnectorFilter implements ContainerRequestFilter, ContainerResponse
     if (change == null) {
       return;
     }
-    request.setEntityStream(new ByteArrayInputStream(change.withDefaults(body, path.size() == 1)));
+    Map<String, String> patched =
+        request.getMethod().equals("PATCH") ? stored(change.name()) : Map.of();
+    request.setEntityStream(
+        new ByteArrayInputStream(change.withDefaults(body, path.size() == 1, patched)));
     String className = change.settings().getOrDefault("connector.class", "");
     request.setProperty(AuditSubject.HEADER, AuditSubject.encode(change.name(), className));
     ConnectorRequest.Refusal refusal = change.refusal();

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A REST request that changes a connector.
 ///
-/// @param settings as Connect would store them; empty if the request sets none
+/// @param settings as Connect will store them, with the [ConnectorDefaults]; empty if the request
+///   sets none
 /// @param creates whether there may be no connector of that name yet
 record ConnectorRequest(String name, Map<String, String> settings, boolean creates) {
 
@@ -49,31 +50,49 @@ record ConnectorRequest(String name, Map<String, String> settings, boolean creat
     if (path.size() == 1) {
       JsonNode json = parse(body);
       return new ConnectorRequest(
-          json.path("name").asText(""), merged(Map.of(), json.path("config")), true);
+          json.path("name").asText(""),
+          ConnectorDefaults.complete(merged(Map.of(), json.path("config")), Map.of()),
+          true);
     }
     String name = path.get(1);
     if (path.size() != 3 || !path.getLast().equals("config")) {
       return new ConnectorRequest(name, Map.of(), false);
     }
+    Map<String, String> before = stored.apply(name);
     if (method.equals("PATCH")) {
-      return new ConnectorRequest(name, merged(stored.apply(name), parse(body)), false);
+      return new ConnectorRequest(
+          name, ConnectorDefaults.complete(merged(before, parse(body)), before), false);
     }
     // Earlier releases let PUT create a connector with an overlong name. It stays changeable.
-    boolean exempt = name.length() > NAME_LETTERS_MAX && !stored.apply(name).isEmpty();
-    return new ConnectorRequest(name, merged(Map.of(), parse(body)), !exempt);
+    boolean exempt = name.length() > NAME_LETTERS_MAX && !before.isEmpty();
+    return new ConnectorRequest(
+        name, ConnectorDefaults.complete(merged(Map.of(), parse(body)), before), !exempt);
   }
 
-  /// The request's body, with the [ConnectorDefaults] that its settings lack.
+  /// The request's body, changed so that Connect stores [#settings].
   ///
   /// @param wrapped whether the body has the settings in its field `config`
-  byte[] withDefaults(byte[] body, boolean wrapped) throws IOException {
-    Map<String, String> missing = ConnectorDefaults.missingFrom(settings);
+  /// @param patched the settings that the body changes; empty if it replaces them
+  byte[] withDefaults(byte[] body, boolean wrapped, Map<String, String> patched)
+      throws IOException {
     JsonNode json = parse(body);
-    if (missing.isEmpty()
+    if (settings.isEmpty()
         || !((wrapped ? json.path("config") : json) instanceof ObjectNode config)) {
       return body;
     }
-    missing.forEach(config::put);
+    Map<String, String> asked = merged(patched, config);
+    if (asked.equals(settings)) {
+      return body;
+    }
+    asked.keySet().stream()
+        .filter(key -> !settings.containsKey(key))
+        .forEach(patched.isEmpty() ? config::remove : config::putNull);
+    settings.forEach(
+        (key, value) -> {
+          if (!value.equals(asked.get(key))) {
+            config.put(key, value);
+          }
+        });
     return JSON.writeValueAsBytes(json);
   }
 
@@ -85,9 +104,7 @@ record ConnectorRequest(String name, Map<String, String> settings, boolean creat
     }
     // The name is in the record's key, and among the settings.
     int bytesMax = RECORD_BYTES_MAX - OVERHEAD_BYTES - 2 * name.getBytes(UTF_8).length;
-    Map<String, String> stored = ConnectorDefaults.missingFrom(settings);
-    stored.putAll(settings);
-    int bytes = JSON.writeValueAsBytes(stored).length;
+    int bytes = JSON.writeValueAsBytes(settings).length;
     return bytes <= bytesMax
         ? null
         : new Refusal(

@@ -3,6 +3,7 @@ package barnabas.connect.worker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.connect.ConnectorDefaults;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -55,6 +56,19 @@ class ConnectorRequestTest {
   @ValueSource(strings = {"", "[]", "{\"name\":null}", "{\"name\":"})
   void otherBodiesAreLeftToConnect(String body) throws IOException {
     assertThat(status("POST", "connectors", body)).isEqualTo(PASSES);
+  }
+
+  @Test
+  void aPatchRemovesADefaultThatNoLongerApplies() throws IOException {
+    stored.put("a", ConnectorDefaults.complete(Map.of("errors.tolerance", "all"), Map.of()));
+    String body = "{\"errors.tolerance\":\"none\"}";
+
+    byte[] sent =
+        request("PATCH", "connectors/a/config", body)
+            .withDefaults(body.getBytes(UTF_8), false, stored.get("a"));
+
+    assertThat(new String(sent, UTF_8))
+        .contains("\"errors.retry.timeout\":null", "\"barnabas.defaults\":null");
   }
 
   private int status(String method, String path, String body) throws IOException {
