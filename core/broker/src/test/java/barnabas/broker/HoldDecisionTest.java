@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -118,12 +119,24 @@ class HoldDecisionTest extends HeldTopicRig {
     assertThat(nodes.<Long>poll(first, "t", 0, Partition::startOffset)).isEqualTo(3);
   }
 
-  /// The first leader deletes records that the group has read. Its followers never learn of that,
-  /// the group moves back, and the first leader joins the ISR again.
+  @Test
+  void aFormerLeaderKeepsItsLogIfNoGroupNeedsWhatItHasDeleted() {
+    int first = failAfterALoneDeletion(1);
+
+    nodes.start(first);
+
+    for (int step = 0; step < 600 && nodes.state("t", 0).isr().size() < 3; step++) {
+      nodes.world.runFor(100);
+      assertThat(nodes.<Long>poll(first, "t", 0, Partition::startOffset)).isEqualTo(3);
+    }
+    assertThat(nodes.state("t", 0).isr()).hasSize(3);
+  }
+
+  /// The first leader deletes records that the group has read, and fails before its followers learn
+  /// of that.
   ///
-  /// @param damages whether the followers' first record is damaged meanwhile
   /// @return the first leader
-  private int returnAfterALoneDeletion(long seed, boolean damages) throws IOException {
+  private int failAfterALoneDeletion(long seed) {
     start(
         seed,
         3,
@@ -146,6 +159,16 @@ class HoldDecisionTest extends HeldTopicRig {
         "another leader",
         () ->
             nodes.state("t", 0).leader() == others[0] || nodes.state("t", 0).leader() == others[1]);
+    return first;
+  }
+
+  /// After [#failAfterALoneDeletion], the group moves back, and the first leader joins the ISR
+  /// again.
+  ///
+  /// @param damages whether the followers' first record is damaged meanwhile
+  private int returnAfterALoneDeletion(long seed, boolean damages) throws IOException {
+    int first = failAfterALoneDeletion(seed);
+    int[] others = IntStream.rangeClosed(1, 3).filter(id -> id != first).toArray();
     commit("slow", 0);
     nodes.world.runFor(RETENTION_MS);
     for (int id : damages ? others : new int[0]) {

@@ -9,12 +9,14 @@ import barnabas.replica.model.HoldPosition;
 import barnabas.replica.model.HoldSettings;
 import barnabas.replica.model.HoldState;
 import barnabas.sim.ports.SimObjectStore;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -86,6 +88,33 @@ class HoldRacesTest extends HeldTopicRig {
     nodes.machine(leader).medium("data").freezeUntil(nodes.world.nanos() + 1_000_000_000L);
 
     assertThatAResetStopsRemovals();
+  }
+
+  @Test
+  void askingForTheOffsetOfAHoldCancelsNoRemoval() {
+    start(1, 1, Map.of());
+    create(BY_TIME + " retention.holds=g");
+    write(1);
+    assertThat(fetchOffset("g")).isZero();
+    int revocations = nodes.poll(1, "t", 0, each -> each.holds().revocations());
+
+    assertThat(fetchOffset("g")).isZero();
+
+    assertThat(nodes.<Integer>poll(1, "t", 0, each -> each.holds().revocations()))
+        .isEqualTo(revocations);
+  }
+
+  @Test
+  void aResetFailsWhileARemovalOnItsCoordinatorsBrokerDoesNotEnd() {
+    start(1, 1, Map.of());
+    create(BY_TIME + " retention.holds=g");
+    write(2);
+    commit("g", 2);
+    nodes.world.runFor(3_000);
+    nodes.poll(1, "t", 0, each -> each.holds().beginRemoval());
+
+    assertThat(nodes.caller(1).commit(Requests.commit("g", "t", 0), 8))
+        .isEqualTo(ErrorCode.COORDINATOR_NOT_AVAILABLE);
   }
 
   /// Starts two brokers, of which one has the topic and the other its hold's offsets.

@@ -213,6 +213,22 @@ class HoldsTest extends HeldTopicRig {
   }
 
   @Test
+  void anOffsetOfALostEpochIsNotMovedPastAMarker() {
+    start(1, 3, Map.of());
+    int epoch = replaceRecords(BY_TIME);
+    var producer = new TransactionalCaller(nodes, "p", true);
+    producer.topic = "t";
+    nodes.await("a producer id", () -> producer.init() == ErrorCode.NONE);
+    assertThat(producer.send(0, 0)).isEqualTo(ErrorCode.NONE);
+    assertThat(producer.end(true)).isEqualTo(ErrorCode.NONE);
+    commit("slow", 9, epoch);
+
+    nodes.world.runFor(3 * RETENTION_MS);
+
+    assertThat(removedOffsets()).containsOnly(2L);
+  }
+
+  @Test
   void theEndOfAHoldsEpochIsFoundInRemoteStorage() {
     start(1, 3, Map.of());
     int epoch = replaceRecords(BY_TIME + " " + TIERED);

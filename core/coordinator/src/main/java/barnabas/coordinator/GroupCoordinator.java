@@ -171,7 +171,7 @@ public final class GroupCoordinator implements Coordinator {
 
     shareMembers = new ShareMembers(context, classicGroups::exists);
     held = new HeldOffsets(context, holdLink);
-    firstOffsets = new FirstOffsets(topics, holdLink);
+    firstOffsets = new FirstOffsets(topics, held);
     shareStates = new ShareStates(context, shareMembers, held);
     streamsSessions = new StreamsSessions(context);
     streams = new StreamsHeartbeats(context, streamsSessions, classicGroups);

@@ -145,9 +145,9 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
     }
     boolean lacks = new TierAccess(log).spaceMargin() < 0;
     if (role() instanceof Role.Following(Follower follower)) {
-      follower.lackSpace(lacks);
+      follower.noteSpace(lacks);
     } else if (role instanceof Role.Leading(Leader leader)) {
-      holds.lackSpace(
+      holds.noteSpace(
           leader.followers() instanceof Followers followers ? followers.lackSpace(lacks) : lacks);
     }
   }
@@ -536,7 +536,7 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
       case Role.Elsewhere _, Role.Offline _ -> {}
     }
     if (holds != null) {
-      holds.lackSpace(false);
+      holds.noteSpace(false);
       holds.abandonRemovals();
     }
     listeners.forEach(listener -> listener.resigned(refusal));

@@ -215,11 +215,17 @@ public final class Coordinators {
   private final class Link implements HoldLink {
     @Override
     public void revoke(
+        Uuid topicId, SortedSet<Integer> partitions, Runnable revoked, Runnable failed) {
+      revocations.ask(topicId, partitions, false, _ -> revoked.run(), failed);
+    }
+
+    @Override
+    public void findStartOffsets(
         Uuid topicId,
         SortedSet<Integer> partitions,
-        Consumer<Map<Integer, Long>> revoked,
+        Consumer<Map<Integer, Long>> found,
         Runnable failed) {
-      revocations.revoke(topicId, partitions, revoked, failed);
+      revocations.ask(topicId, partitions, true, found, failed);
     }
 
     @Override

@@ -33,7 +33,7 @@ public final class HoldRevocations {
   private static final long RETRY_MS = 100;
 
   /// Clients repeat a request that fails after this time.
-  private static final long ATTEMPTS_NANOS_MAX = 3_000_000_000L;
+  private static final long ATTEMPTS_MS_MAX = 3_000;
 
   private static final long UNKNOWN = -1;
 
@@ -44,19 +44,25 @@ public final class HoldRevocations {
     this.shard = shard;
   }
 
-  void revoke(
+  /// @param onlyAsks whether only the log start offsets are wanted
+  void ask(
       Uuid topicId,
       SortedSet<Integer> partitions,
-      Consumer<Map<Integer, Long>> revoked,
+      boolean onlyAsks,
+      Consumer<Map<Integer, Long>> answered,
       Runnable failed) {
-    new Attempts(
-            topicId,
-            new TreeSet<>(partitions),
-            new HashMap<>(),
-            shard.loop().nanos(),
-            revoked,
-            failed)
-        .ask(this);
+    var request = new RevokeHold(shard.imageIndex(), topicId, List.copyOf(partitions), onlyAsks);
+    var attempts = new Attempts(request, answered);
+    shard
+        .loop()
+        .after(
+            ATTEMPTS_MS_MAX,
+            () -> {
+              if (attempts.end()) {
+                failed.run();
+              }
+            });
+    attempts.ask();
   }
 
   /// Revokes the holds of this broker's replicas.
@@ -75,20 +81,22 @@ public final class HoldRevocations {
               owner,
               () ->
                   revoke(
-                      owner,
-                      request.topicId(),
-                      index,
-                      start -> owner.send(shard, () -> done.accept(start))));
+                      owner, request, index, start -> owner.send(shard, () -> done.accept(start))));
         },
         starts -> answer.accept(new HoldRevoked(starts)));
   }
 
-  private static void revoke(Shard owner, Uuid topicId, int index, Consumer<Long> done) {
-    if (owner.partitions().find(topicId, index) instanceof Partition partition
+  private static void revoke(Shard owner, RevokeHold request, int index, Consumer<Long> done) {
+    if (owner.partitions().find(request.topicId(), index) instanceof Partition partition
         && partition.holds() instanceof HoldState holds) {
-      holds.revoke(owner.loop().nanos());
-      holds.afterRemovals(
-          () -> done.accept(partition.isLeading() ? partition.startOffset() : UNKNOWN));
+      Runnable answer =
+          () -> done.accept(partition.isLeading() ? partition.startOffset() : UNKNOWN);
+      if (request.onlyAsks()) {
+        answer.run();
+      } else {
+        holds.revoke(owner.loop().nanos());
+        holds.afterRemovals(answer);
+      }
     } else {
       done.accept(UNKNOWN);
     }
@@ -110,44 +118,56 @@ public final class HoldRevocations {
         () -> starts.accept(List.of()));
   }
 
-  /// @param open the partitions whose leaders have not answered yet
-  private record Attempts(
-      Uuid topicId,
-      SortedSet<Integer> open,
-      Map<Integer, Long> starts,
-      long beganNanos,
-      Consumer<Map<Integer, Long>> revoked,
-      Runnable failed) {
+  /// Asks until all leaders have answered, or the time is up.
+  private final class Attempts {
+    private final RevokeHold request;
+    private final Consumer<Map<Integer, Long>> answered;
+    private final Map<Integer, Long> starts = new HashMap<>();
 
-    void ask(HoldRevocations from) {
-      Shard shard = from.shard;
+    /// The partitions whose leaders have not answered yet.
+    private final SortedSet<Integer> open;
+
+    private boolean ended;
+
+    Attempts(RevokeHold request, Consumer<Map<Integer, Long>> answered) {
+      this.request = request;
+      this.answered = answered;
+      this.open = new TreeSet<>(request.partitions());
+    }
+
+    /// @return false if it had ended before
+    boolean end() {
+      boolean wasRunning = !ended;
+      ended = true;
+      return wasRunning;
+    }
+
+    void ask() {
       ResultCollector.<Map.Entry<Integer, List<Integer>>, Boolean>all(
-          List.copyOf(byLeader(shard).entrySet()),
+          List.copyOf(byLeader().entrySet()),
           (leader, done) ->
-              from.call(
+              call(
                   leader.getKey(),
-                  new RevokeHold(shard.imageIndex(), topicId, leader.getValue()),
+                  request.withPartitions(leader.getValue()),
                   given -> {
                     note(leader.getValue(), given);
                     done.accept(true);
                   }),
           _ -> {
-            if (open.isEmpty()) {
-              revoked.accept(starts);
-            } else if (shard.loop().nanos() - beganNanos > ATTEMPTS_NANOS_MAX) {
-              failed.run();
-            } else {
-              shard.loop().after(RETRY_MS, () -> ask(from));
+            if (open.isEmpty() && end()) {
+              answered.accept(starts);
+            } else if (!ended) {
+              shard.loop().after(RETRY_MS, this::ask);
             }
           });
     }
 
     /// A partition without a leader needs no revocation: its next leader begins by holding all.
-    private SortedMap<Integer, List<Integer>> byLeader(Shard shard) {
+    private SortedMap<Integer, List<Integer>> byLeader() {
       boolean mayCall = Features.reached(shard.image(), Features.LEADER_HOLDS_LEVEL);
       SortedMap<Integer, List<Integer>> byLeader = new TreeMap<>();
       for (int index : List.copyOf(open)) {
-        PartitionState state = shard.image().partition(new PartitionId(topicId, index));
+        PartitionState state = shard.image().partition(new PartitionId(request.topicId(), index));
         if (state == null || state.leaderless()) {
           open.remove(index);
         } else if (mayCall || state.leader() == shard.links().nodeId()) {

@@ -79,7 +79,7 @@ final class LagQueries {
       if (partition == null || log == null || !partition.isLeading()) {
         continue;
       }
-      OldestUnread oldest = knownOldest(question, partition.startOffset());
+      OldestUnread oldest = knownOldest(question, partition);
       if (!oldest.settled() && partition.isOnlyRemote(oldest.offset())) {
         oldest = remoteOldest(question.known(), partition, oldest.offset());
       } else if (oldest.offset() < partition.highWatermark()
@@ -166,28 +166,33 @@ final class LagQueries {
             end.reason(),
             behind && retaining.isSoon(nowMs),
             appendedBytes,
-            keepsUnreadable(question, partition, log, oldest, nowMs)
+            keepsUnreadable(question, partition, oldest.offset())
                 ? partition.leadership().leaderEpoch()
                 : -1));
   }
 
   /// Whether a hold is about to keep offsets beyond the retention that have only markers and
-  /// aborted records.
-  private static boolean keepsUnreadable(
-      Question question, Partition partition, PartitionLog log, OldestUnread oldest, long nowMs) {
+  /// aborted records. An offset from before an unclean election may be after the hold's own.
+  private boolean keepsUnreadable(Question question, Partition partition, long readableOffset) {
     return question.holds()
+        && question.committed() == partition.hold().offset()
         && question.committed() >= partition.startOffset()
-        && question.committed() < oldest.offset()
+        && question.committed() < readableOffset
+        && partition.log() instanceof PartitionLog log
         && HoldEstimate.ofFirstHeld(partition, log, question.committed())
             instanceof HoldEstimate first
-        && first.usual().isSoon(nowMs);
+        && first.usual().isSoon(owner.loop().wallMs());
   }
 
-  /// The last poll's result, if it is still valid.
-  private static OldestUnread knownOldest(Question question, long startOffset) {
+  /// The last poll's result, if it is still valid. A group is not moved by it, since another leader
+  /// may have given it.
+  private OldestUnread knownOldest(Question question, Partition partition) {
     Known known = question.known();
-    long first = Math.max(question.committed(), startOffset);
-    return known != null && known.committed() <= first && first <= known.oldestOffset()
+    long first = Math.max(question.committed(), partition.startOffset());
+    return known != null
+            && known.committed() <= first
+            && first <= known.oldestOffset()
+            && !keepsUnreadable(question, partition, known.oldestOffset())
         ? new OldestUnread(known.oldestOffset(), known.oldestTimestampMs(), known.oldestSettled())
         : OldestUnread.at(first);
   }

@@ -79,7 +79,7 @@ public final class ClusterTopics implements TopicCatalogue {
 
   @Override
   public boolean isHeldBy(String topic, String groupId) {
-    return Holds.of(image, topic).contains(groupId);
+    return Holds.has(image, topic, groupId);
   }
 
   @Override

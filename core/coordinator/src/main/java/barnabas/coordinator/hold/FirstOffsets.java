@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /// Completes the answer to an OffsetFetch of a group that a topic names as its hold: a partition
 /// without a committed offset gets its log start offset. With `auto.offset.reset=latest`, the
 /// consumer would otherwise skip the records that were kept for it. Used on the coordinator's loop.
-public record FirstOffsets(TopicCatalogue topics, HoldLink link) {
+public record FirstOffsets(TopicCatalogue topics, HeldOffsets held) {
 
   public void complete(OffsetFetchResponseGroup group, Consumer<OffsetFetchResponseGroup> answer) {
     complete(group, 0, answer);
@@ -37,8 +37,9 @@ public record FirstOffsets(TopicCatalogue topics, HoldLink link) {
                     group
                         .withTopics(List.of())
                         .withErrorCode(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code()));
-        link.revoke(
-            topic.id(),
+        held.findStartOffsets(
+            group.groupId(),
+            topic,
             missing,
             starts -> {
               if (starts.keySet().containsAll(missing)) {

@@ -9,11 +9,14 @@ import barnabas.wire.OffsetCommitRequest;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -31,6 +34,9 @@ public final class HeldOffsets {
   private final CoordinatorContext context;
   private final HoldLink link;
   private final Map<Key, Released> released = new HashMap<>();
+
+  /// At this size, the releases of former holds are dropped.
+  private int pruneSize;
 
   public HeldOffsets(CoordinatorContext context, HoldLink link) {
     this.context = context;
@@ -68,8 +74,10 @@ public final class HeldOffsets {
     List<Scope> scopes = new ArrayList<>(0);
     for (OffsetCommitRequest.OffsetCommitRequestTopic each : request.topics()) {
       if (held(groupId, context.topics().named(each.name())) instanceof TopicInfo topic) {
-        scopes.add(
-            new Scope(topic, each.partitions().stream().map(p -> p.partitionIndex()).toList()));
+        SortedMap<Integer, Long> offsets = new TreeMap<>();
+        each.partitions()
+            .forEach(p -> offsets.merge(p.partitionIndex(), p.committedOffset(), Math::min));
+        scopes.add(new Scope(topic, offsets));
       }
     }
     return scopes.isEmpty() ? answer : delayed(groupId, scopes, answer, refused);
@@ -93,9 +101,26 @@ public final class HeldOffsets {
             .flatMap(each -> Stream.ofNullable(held(groupId, each)))
             .distinct()
             .sorted(Comparator.comparing(TopicInfo::name))
-            .map(topic -> new Scope(topic, IntStream.range(0, topic.partitions()).boxed().toList()))
+            .map(
+                topic ->
+                    Scope.fromStart(topic, IntStream.range(0, topic.partitions()).boxed().toList()))
             .toList();
     return delayed(groupId, scopes, answer, refused);
+  }
+
+  /// See [HoldLink#findStartOffsets]. For partitions in which a group has no offset, and so no
+  /// release may be left.
+  void findStartOffsets(
+      String groupId,
+      TopicInfo topic,
+      SortedSet<Integer> partitions,
+      Consumer<Map<Integer, Long>> found,
+      Runnable failed) {
+    revoke(
+        groupId,
+        List.of(Scope.fromStart(topic, partitions)),
+        () -> link.findStartOffsets(topic.id(), partitions, found, failed),
+        failed);
   }
 
   /// See [HoldLink#queuesChanged].
@@ -117,24 +142,29 @@ public final class HeldOffsets {
             () -> answer.accept(refused.apply(ErrorCode.COORDINATOR_NOT_AVAILABLE)));
   }
 
-  /// Revokes the releases beyond the group's present positions, one topic at a time.
+  /// Revokes the releases beyond the offsets that are being acknowledged, one topic at a time. The
+  /// stored offsets can't tell: they include later changes, which a failure may still undo.
   private void revoke(String groupId, List<Scope> scopes, Runnable done, Runnable failed) {
     for (int i = 0; i < scopes.size(); i++) {
       TopicInfo topic = scopes.get(i).topic;
       Released told = released(groupId, topic);
       SortedSet<Integer> behind = new TreeSet<>();
-      for (int index : scopes.get(i).partitions) {
-        if (told.exceeds(index, HeldPosition.of(context.stored(), groupId, topic, index))) {
-          behind.add(index);
-        }
-      }
+      scopes
+          .get(i)
+          .offsets
+          .forEach(
+              (index, offset) -> {
+                if (told.exceeds(index, offset)) {
+                  behind.add(index);
+                }
+              });
       if (!behind.isEmpty()) {
         List<Scope> later = scopes.subList(i + 1, scopes.size());
         long count = told.count;
         link.revoke(
             topic.id(),
             behind,
-            _ -> {
+            () -> {
               told.revoked(behind, count);
               revoke(groupId, later, done, failed);
             },
@@ -147,17 +177,25 @@ public final class HeldOffsets {
 
   private Released released(String groupId, TopicInfo topic) {
     var key = new Key(groupId, topic.id());
-    if (!released.containsKey(key)) {
+    if (released.size() >= pruneSize) {
       released
           .keySet()
           .removeIf(each -> held(each.groupId, context.topics().withId(each.topicId)) == null);
+      pruneSize = 2 * released.size() + 1;
     }
     return released.computeIfAbsent(key, _ -> new Released()).of(topic.partitions());
   }
 
   private record Key(String groupId, Uuid topicId) {}
 
-  private record Scope(TopicInfo topic, List<Integer> partitions) {}
+  /// @param offsets for each partition, the lowest offset that a change may have given the group
+  private record Scope(TopicInfo topic, SortedMap<Integer, Long> offsets) {
+    static Scope fromStart(TopicInfo topic, Collection<Integer> partitions) {
+      SortedMap<Integer, Long> offsets = new TreeMap<>();
+      partitions.forEach(index -> offsets.put(index, 0L));
+      return new Scope(topic, offsets);
+    }
+  }
 
   /// For each partition, the highest offset that its leader may have got for one group.
   private static final class Released {
@@ -182,8 +220,10 @@ public final class HeldOffsets {
       }
     }
 
-    boolean exceeds(int partition, HeldPosition position) {
-      return partition < offsets.length && offsets[partition] > Math.max(0, position.offset());
+    boolean exceeds(int partition, long offset) {
+      return partition >= 0
+          && partition < offsets.length
+          && offsets[partition] > Math.max(0, offset);
     }
 
     /// A release since the revocation began may have outlived it. The next change then repeats it.

@@ -10,14 +10,17 @@ import java.util.function.Consumer;
 public interface HoldLink {
   /// Makes the leaders of some partitions hold all their records until their next poll.
   ///
-  /// @param revoked called once no deletion that rests on an earlier poll can follow. It gets the
-  ///   log start offset of each partition that has a leader, or -1 if that leader can't be asked
-  ///   before `finalize`
+  /// @param revoked called once no deletion that rests on an earlier poll can follow
   /// @param failed called instead if a leader does not answer
-  void revoke(
+  void revoke(Uuid topicId, SortedSet<Integer> partitions, Runnable revoked, Runnable failed);
+
+  /// @param found gets the log start offset of each partition that has a leader, or -1 if that
+  ///   leader can't be asked before `finalize`
+  /// @param failed called instead if a leader does not answer
+  void findStartOffsets(
       Uuid topicId,
       SortedSet<Integer> partitions,
-      Consumer<Map<Integer, Long>> revoked,
+      Consumer<Map<Integer, Long>> found,
       Runnable failed);
 
   /// A share group may have got its first state in a topic, or lost its last.

@@ -41,9 +41,15 @@ public final class FakeTopics implements TopicCatalogue, HoldLink {
 
   @Override
   public void revoke(
+      Uuid topicId, SortedSet<Integer> partitions, Runnable revoked, Runnable failed) {
+    throw new AssertionError("no topic has a hold");
+  }
+
+  @Override
+  public void findStartOffsets(
       Uuid topicId,
       SortedSet<Integer> partitions,
-      Consumer<Map<Integer, Long>> revoked,
+      Consumer<Map<Integer, Long>> found,
       Runnable failed) {
     throw new AssertionError("no topic has a hold");
   }

@@ -38,18 +38,26 @@ public final class Holds {
   /// The ids of a topic's holds: the groups that it names, its table's writer and its queues.
   public static List<String> of(ClusterImage image, String topic) {
     Map<String, String> own = image.configs(ConfigResource.topic(topic));
-    boolean ofTable = isTrue(own, TABLE) && (isTrue(own, OF_TABLE) || !own.containsKey(OF_TABLE));
+    boolean ofTable = isHeldByTable(own);
     Set<String> queues =
         image.topic(topic) instanceof Topic known ? image.queueHolds().of(known.id()) : Set.of();
-    if ((!ofTable && !own.containsKey(GROUPS) && queues.isEmpty())
-        || !mayHave(topic)
-        || !Features.reached(image, Features.HOLDS_LEVEL)) {
+    if ((!ofTable && !own.containsKey(GROUPS) && queues.isEmpty()) || !areInForce(image, topic)) {
       return List.of();
     }
     return Stream.of(named(own), ofTable ? List.of(tableGroup(topic)) : List.<String>of(), queues)
         .flatMap(Collection::stream)
         .distinct()
         .toList();
+  }
+
+  /// Whether [#of] has a group. Each commit asks this, so a topic's queues are not listed.
+  public static boolean has(ClusterImage image, String topic, String groupId) {
+    Map<String, String> own = image.configs(ConfigResource.topic(topic));
+    return ((image.topic(topic) instanceof Topic known
+                && image.queueHolds().of(known.id()).contains(groupId))
+            || (isHeldByTable(own) && groupId.equals(tableGroup(topic)))
+            || (own.containsKey(GROUPS) && named(own).contains(groupId)))
+        && areInForce(image, topic);
   }
 
   /// The groups that a topic's config names as its holds.
@@ -106,6 +114,14 @@ public final class Holds {
       return Verdict.of(INVALID_CONFIG, "%s can name at most %d groups.", GROUPS, GROUPS_MAX);
     }
     return Features.check(image, Features.HOLDS_LEVEL, "A hold");
+  }
+
+  private static boolean isHeldByTable(Map<String, String> own) {
+    return isTrue(own, TABLE) && (isTrue(own, OF_TABLE) || !own.containsKey(OF_TABLE));
+  }
+
+  private static boolean areInForce(ClusterImage image, String topic) {
+    return mayHave(topic) && Features.reached(image, Features.HOLDS_LEVEL);
   }
 
   private static boolean mayHave(String topic) {

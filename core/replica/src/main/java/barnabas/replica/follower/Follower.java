@@ -234,7 +234,7 @@ public final class Follower {
   }
 
   /// Reports whether this replica's disk is nearly full, if that is news.
-  public void lackSpace(boolean lacks) {
+  public void noteSpace(boolean lacks) {
     if (lacks != lacksSpace) {
       lacksSpace = lacks;
       reportSoon();

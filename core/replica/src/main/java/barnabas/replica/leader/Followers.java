@@ -121,8 +121,9 @@ public final class Followers implements FollowerView, StreamAcceptor {
   /// Whether so many replicas' disks are nearly full that the others could not take writes alone. A
   /// replica that is down counts as one with space, so that a restart deletes nothing.
   public boolean lackSpace(boolean leaderLacks) {
-    if (!Features.reached(context.image(), Features.LEADER_HOLDS_LEVEL)) {
-      return leaderLacks;
+    if (leaderLacks && !Features.reached(context.image(), Features.LEADER_HOLDS_LEVEL)) {
+      // Followers of release 0.5 don't report their space.
+      return true;
     }
     long withSpace =
         all.stream().filter(each -> !each.lacksSpace()).count() + (leaderLacks ? 0 : 1);
@@ -245,7 +246,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
 
   private boolean mustCopyAgain(FollowerState follower, Poll.Open position) {
     return ((mayDifferByCompaction(position) && !position.resumes())
-            || isr.lacksHeldRecords(position.startOffset()))
+            || (isr.lacksHeldRecords(position.startOffset()) && isr.knowsWhatIsNeeded()))
         && !isr.mayBeElected(follower);
   }
 

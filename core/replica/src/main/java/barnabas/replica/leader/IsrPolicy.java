@@ -85,10 +85,14 @@ final class IsrPolicy implements IsrRequests.Proposer {
   void tick() {
     for (FollowerState follower : followers) {
       if (lacksStart(follower)
+          && (replica.isTiered() || knowsWhatIsNeeded())
           && !mayBeElected(follower)
           && follower.stream() instanceof SenderStream stream) {
         // Its next stream makes it copy the log again.
         stream.end(Delivery.Correction.DEFAULT);
+      } else if (follower.beganLater()) {
+        // A poll may have released the records that it lacks.
+        consider(follower);
       }
     }
     boolean wasIsolated = isIsolated();
@@ -196,6 +200,12 @@ final class IsrPolicy implements IsrRequests.Proposer {
         && Features.reached(context.image(), Features.LEADER_HOLDS_LEVEL);
   }
 
+  /// Until a poll, the hold covers all records. A follower that lacks some then stays out of the
+  /// ISR, but does not discard its log.
+  boolean knowsWhatIsNeeded() {
+    return replica.holds() instanceof HoldState holds && holds.isPolled();
+  }
+
   /// Where the replicas' logs begin. Also reviews the ISR, which depends on that once tiering is
   /// switched off.
   ReplicaStarts reviewStarts() {
@@ -223,9 +233,7 @@ final class IsrPolicy implements IsrRequests.Proposer {
   /// and only if writes go on without it.
   private boolean mustCopyAgain(FollowerState member) {
     return lacksStart(member)
-        && (replica.isTiered()
-            ? Tiers.of(replica, log).isEnding()
-            : replica.holds() instanceof HoldState holds && holds.isPolled())
+        && (replica.isTiered() ? Tiers.of(replica, log).isEnding() : knowsWhatIsNeeded())
         && canSpareOne()
         && member == followers.stream().filter(this::lacksStart).findFirst().orElseThrow();
   }

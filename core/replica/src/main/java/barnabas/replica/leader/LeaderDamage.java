@@ -27,12 +27,16 @@ record LeaderDamage(PartitionLog log) {
 
   /// Advances the start over damage that all followers have deleted, as when this replica has
   /// missed a DeleteRecords. Nothing could repair it, and consumers would stop there. A follower
-  /// whose copy has stopped at the damage never had those records, so it does not count.
+  /// whose copy has stopped at the damage never had those records, so it does not count, unless a
+  /// hold needs the intact records that it has.
   void trimDeleted(List<FollowerState> followers, long highWatermark, LocalReplica replica) {
     Damage first = log.damages().getFirst();
+    boolean isHeld =
+        first.fromOffset() > log.startOffset() && replica.hold().covers(first.fromOffset());
     long followersStart =
         followers.stream()
-            .filter(each -> each.startOffset() < 0 || each.safeOffset() > first.fromOffset())
+            .filter(
+                each -> isHeld || each.startOffset() < 0 || each.safeOffset() > first.fromOffset())
             .mapToLong(FollowerState::startOffset)
             .min()
             .orElse(0);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// What a replica knows of its topic's holds (ADR 45). Only a leader removes records by it. Owned
 /// by the partition's loop.
@@ -74,13 +75,13 @@ public final class HoldState {
     hold = hold.from(offset);
   }
 
-  public void lackSpace(boolean lacks) {
+  public void noteSpace(boolean lacks) {
     hold = hold.lackingSpace(lacks && !settings.groups().isEmpty());
   }
 
   public void configure(HoldSettings next, long nowNanos) {
     if (!next.groups().equals(settings.groups())) {
-      positions.keySet().retainAll(next.groups());
+      positions.keySet().retainAll(Set.copyOf(next.groups()));
     }
     if (!next.equals(settings)) {
       settings = next;
