@@ -129,8 +129,10 @@ final class SegmentRoller {
   /// checkpoints need not wait for one that cannot be opened.
   private void openedToSeal(Segment old, @Nullable IOException cause) {
     opened(cause);
-    if (cause != null && sealing.remove(old) && !state.isClosed()) {
-      LOG.warn("{}: cannot open segment {} to index it", state.name(), old.baseOffset(), cause);
+    if (!old.isOpen() && sealing.remove(old) && !state.isClosed()) {
+      if (cause != null) {
+        LOG.warn("{}: cannot open segment {} to index it", state.name(), old.baseOffset(), cause);
+      }
       onward.run();
     }
   }

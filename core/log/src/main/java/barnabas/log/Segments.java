@@ -162,7 +162,7 @@ public final class Segments {
   private void load(Segment segment, SegmentExtent facts, Opening asking) {
     if (!has(segment) || closed) {
       gate.leave();
-      notOpened(segment, closed ? gone(segment) : null, asking);
+      notOpened(segment, gone(segment), asking);
       return;
     }
     Consumer<IOException> failed = cause -> notOpened(segment, cause, asking);
@@ -433,9 +433,10 @@ public final class Segments {
     return new IOException("segment " + segment.baseOffset() + " no longer exists");
   }
 
-  private void notOpened(Segment segment, @Nullable IOException cause, Opening asking) {
+  /// A segment that was deleted or replaced meanwhile is no failure of the disk.
+  private void notOpened(Segment segment, IOException cause, Opening asking) {
     asking.files.notOpened(cause);
-    ended(segment, cause, asking);
+    ended(segment, has(segment) || closed ? cause : null, asking);
     asking.files.advance();
   }
 

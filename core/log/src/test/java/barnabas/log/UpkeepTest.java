@@ -53,6 +53,25 @@ class UpkeepTest {
     assertThat(w.records(0, 1_000)).containsExactly("0=a", "1=a", "2=a", "3=a");
   }
 
+  /// The closed segment is opened to be indexed, while its records are deleted.
+  @Test
+  void aSegmentThatIsDeletedWhileItIsOpenedFailsNoAppend() {
+    for (int seed = 0; seed < 200; seed++) {
+      LogWorld w = new LogWorld(seed, SimTuning.ROUGH).withLog(100);
+      w.appendSynced("old");
+      w.stopAndStart();
+
+      w.onLoop(() -> w.log.deleteRecordsBefore(1, Outcome.of(_ -> {}, LogWorld::fail)));
+      for (int step = 0; step < seed % 10; step++) {
+        w.world.step();
+      }
+      w.append("new");
+      w.world.runFor(1_000);
+
+      assertThat(w.log.syncedOffset()).as("seed %d", seed).isEqualTo(2);
+    }
+  }
+
   /// Whoever copies old records into a log gets as many segments as their time needs.
   @Test
   void recordsThatAreOldWhenTheyComeShareASegment() {
