@@ -29,6 +29,8 @@ final class HoldMutants {
     "replica.leader.FollowerState, lacksSpace, HoldDecisionTest, aHoldGivesWayOnAllReplicasOnceTooFewHaveSpaceForWrites",
     "replica.leader.IsrPolicy, lacksHeldRecords, HoldDecisionTest, aFormerLeaderCopiesTheRecordsAgainThatOnlyItHasDeleted",
     "replica.leader.Followers, awaitsVerification, HoldDecisionTest, aFormerLeaderKeepsItsLogIfTheRecordsThatItLacksAreDamaged",
+    "replica.leader.IsrPolicy, knowsWhatIsNeeded, HoldDecisionTest, aFormerLeaderCopiesTheRecordsAgainThatOnlyItHasDeleted",
+    "broker.coordination.HoldRevocations$Attempts, end, HoldRacesTest, aResetFailsWhileARemovalOnItsCoordinatorsBrokerDoesNotEnd",
     "broker.measure.LagQueries, keepsUnreadable, " + MARKERS,
     "coordinator.state.CommittedOffset, repeats, " + MARKERS,
     "coordinator.assignment.ClusterTopics, namesHold, HoldsTest, aHoldWithoutAnOffsetBeginsAtTheOldestRecord",

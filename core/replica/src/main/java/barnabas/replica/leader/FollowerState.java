@@ -39,6 +39,7 @@ final class FollowerState {
   private boolean mayPurge = true;
   private boolean lacksSpace;
   private boolean beganLater;
+  private long deletedOffset;
   private Match match = Match.NONE;
 
   /// A follower's ISR status. The high watermark waits for all but [#OUTSIDE].
@@ -182,6 +183,15 @@ final class FollowerState {
   /// outlasts the stream, but not the broker's process.
   boolean lacksSpace() {
     return active && lacksSpace;
+  }
+
+  /// The highest log start offset with which it has opened a stream. It may have been reset since.
+  long deletedOffset() {
+    return deletedOffset;
+  }
+
+  void noteDeleted(long offset) {
+    deletedOffset = Math.max(deletedOffset, offset);
   }
 
   /// Whether its log began after the leader's when its stream was opened, in a topic with holds.

@@ -315,6 +315,7 @@ public final class Followers implements FollowerView, StreamAcceptor {
     Invariant.check(!commits.isStopped(), "a stopped leader must not serve a follower", log.id());
     Poll.Open position = stream.position();
     follower.opened(position.stream());
+    follower.noteDeleted(position.startOffset());
     replica.requestHealthCheck();
     Delivery.Correction correction = correction(follower, position);
     if (correction != null) {

@@ -26,22 +26,26 @@ record LeaderDamage(PartitionLog log) {
   }
 
   /// Advances the start over damage that all followers have deleted, as when this replica has
-  /// missed a DeleteRecords. Nothing could repair it, and consumers would stop there. A follower
-  /// whose copy has stopped at the damage never had those records, so it does not count, unless a
-  /// hold needs the intact records that it has.
+  /// missed a DeleteRecords. Nothing could repair it, and consumers would stop there.
+  ///
+  /// A follower whose copy has stopped at the damage counts with the start that it had before. If
+  /// it never had those records, it counts only while a hold needs the intact ones before them.
   void trimDeleted(List<FollowerState> followers, long highWatermark, LocalReplica replica) {
     Damage first = log.damages().getFirst();
     boolean isHeld =
         first.fromOffset() > log.startOffset() && replica.hold().covers(first.fromOffset());
-    long followersStart =
-        followers.stream()
-            .filter(
-                each -> isHeld || each.startOffset() < 0 || each.safeOffset() > first.fromOffset())
-            .mapToLong(FollowerState::startOffset)
-            .min()
-            .orElse(0);
+    long followersStart = Long.MAX_VALUE;
+    for (FollowerState each : followers) {
+      if (each.startOffset() < 0 || each.safeOffset() > first.fromOffset()) {
+        followersStart = Math.min(followersStart, each.startOffset());
+      } else if (isHeld || each.deletedOffset() > first.fromOffset()) {
+        followersStart =
+            Math.min(followersStart, Math.max(each.startOffset(), each.deletedOffset()));
+      }
+    }
     long offset = Math.min(Math.min(followersStart, highWatermark), first.toOffset());
-    if (offset > Math.max(first.fromOffset(), log.startOffset())) {
+    if (followersStart < Long.MAX_VALUE
+        && offset > Math.max(first.fromOffset(), log.startOffset())) {
       LOG.warn(
           "{}: {}; deleting the records before offset {}, as all followers have",
           log.name(),
