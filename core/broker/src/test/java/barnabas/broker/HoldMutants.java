@@ -20,7 +20,7 @@ final class HoldMutants {
     "coordinator.hold.HeldOffsets$Released, exceeds, " + RESET,
     "coordinator.hold.HeldOffsets$Released, add, " + RESET,
     "replica.model.HoldState, revoke, " + RESET,
-    "coordinator.hold.HeldPosition, orLower, " + RESET,
+    "coordinator.hold.HeldPosition, orLower, HoldRacesTest, aPollReleasesNothingBeyondTheOffsetOfAnOpenTransaction",
     "replica.model.HoldState, isStale, HoldRacesTest, aPollThatBeganBeforeAResetReleasesNothing",
     "replica.model.HoldState, isRunning, HoldRacesTest, aResetIsAnsweredOnlyAfterARunningDeletion",
     "replica.tier.TierJob, removesRecords, HoldRacesTest, aRemoteDeletionThatWasDecidedBeforeAResetIsGivenUp",

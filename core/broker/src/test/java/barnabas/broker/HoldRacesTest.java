@@ -104,9 +104,27 @@ class HoldRacesTest extends HeldTopicRig {
         .isEqualTo(revocations);
   }
 
-  @Test
-  void aResetFailsWhileARemovalOnItsCoordinatorsBrokerDoesNotEnd() {
-    start(1, 1, Map.of());
+  @ParameterizedTest
+  @MethodSource("fewSeeds")
+  void aPollReleasesNothingBeyondTheOffsetOfAnOpenTransaction(long seed) {
+    start(seed, 1, Map.of());
+    create(BY_TIME + " retention.holds=g");
+    write(2);
+    commit("g", 2);
+    var producer = new TransactionalCaller(nodes, "p", true);
+    producer.topic = "t";
+    nodes.await("a producer id", () -> producer.init() == ErrorCode.NONE);
+
+    nodes.await("a commit", () -> producer.commitOffset(1) == ErrorCode.NONE);
+    nodes.world.runFor(3_000);
+
+    assertThat(nodes.<Long>poll(1, "t", 0, each -> each.hold().offset())).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @MethodSource("fewSeeds")
+  void aResetFailsWhileARemovalOnItsCoordinatorsBrokerDoesNotEnd(long seed) {
+    start(seed, 1, Map.of());
     create(BY_TIME + " retention.holds=g");
     write(2);
     commit("g", 2);
