@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Refuses settings of Apache Kafka that are unsafe to ignore.
 final class KafkaOnlySettings {
   private static final String ZOOKEEPER = "zookeeper.connect";
+  private static final String TOPICS = "create.topics";
   private static final String OFFSETS_REPLICAS = "offsets.topic.replication.factor";
 
   /// Plug-ins that restrict what clients may do.
@@ -48,6 +49,17 @@ final class KafkaOnlySettings {
             "%s is %s, but no plug-ins are loaded, so its rules are not enforced; remove the key, and restrict clients with ACLs and quotas, and topics with topic.rules.*"
                 .formatted(key, text(key)));
       }
+    }
+  }
+
+  /// The image wurstmeister/kafka creates these topics. Created at its first use instead, a
+  /// compacted one would lose its records to retention.
+  void checkTopics() throws StartRefused {
+    if (text(TOPICS).contains(":compact")) {
+      throw StartRefused.of(
+          TOPICS,
+          TOPICS
+              + " creates no topics; remove it, and run 'barnabas topics create NAME --config cleanup.policy=compact' after the start");
     }
   }
 

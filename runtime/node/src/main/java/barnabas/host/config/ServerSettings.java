@@ -94,6 +94,7 @@ public record ServerSettings(
     var kafkaOnly = new KafkaOnlySettings(given);
     kafkaOnly.checkZooKeeper(nodeId);
     kafkaOnly.checkPlugIns();
+    kafkaOnly.checkTopics();
     boolean replicated = !membership.isAlone() && !membership.optional();
     deriveLimits(fixed, catalogue, ProcessHeap.BYTES, replicated);
     recordListeners(membership.listeners(), fixed, defaultOf(catalogue, "listeners"));

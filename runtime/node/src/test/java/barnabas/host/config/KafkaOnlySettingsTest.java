@@ -74,6 +74,11 @@ class KafkaOnlySettingsTest {
     assertRefused(key + "=com.example.Rules", key, "not enforced");
   }
 
+  @Test
+  void aTopicThatShouldBeCompactedIsNotLeftToItsFirstUse() throws Exception {
+    assertRefused("create.topics=a:1:1,b:1:1:compact", "topics create", "cleanup.policy=compact");
+  }
+
   private void assertRefused(String keys, String... texts) throws IOException {
     Files.createFile(folder.resolve("barnabas.identity"));
 
