@@ -37,7 +37,7 @@ final class StatePieces {
 
   private StatePieces() {}
 
-  /// The metadata without brokers, tokens and secret configs.
+  /// The metadata without brokers, tokens and secret configs, and by default without users.
   static Iterator<ByteBuffer> ofMetadata(ClusterImage image, Configs configs) {
     List<Event> changes = new ArrayList<>();
     for (var each :
@@ -63,8 +63,10 @@ final class StatePieces {
                           StateFolder.DEFAULTS, each.name(), inForce.get(each.name()))));
     }
     Iterable<Event> events = new ImageEvents(image.with(changes), -1)::iterator;
+    boolean hasUsers = Boolean.parseBoolean(configs.broker(image, StateFolder.PASSWORDS_KEY));
     return pieces(
-        StreamSupport.stream(events.spliterator(), false).filter(StatePieces::isStored),
+        StreamSupport.stream(events.spliterator(), false)
+            .filter(each -> each instanceof ScramCredentialSet ? hasUsers : isStored(each)),
         EventCodec::encode);
   }
 
@@ -100,7 +102,6 @@ final class StatePieces {
         || event instanceof ConfigSet
         || event instanceof QuotaSet
         || event instanceof AclSet
-        || event instanceof ScramCredentialSet
         || event instanceof ProducerIdsTaken;
   }
 

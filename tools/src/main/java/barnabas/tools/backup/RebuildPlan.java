@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.Counts;
 import barnabas.client.TopicPartition;
+import barnabas.metadata.acl.Acl;
+import barnabas.metadata.acl.Subjects;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.replica.remote.StateFolder;
 import barnabas.replica.schema.StatePart;
@@ -50,6 +52,16 @@ record RebuildPlan(
     SortedMap<String, RemoteTopics.Found> topics =
         new RemoteTopics(store, cluster).find(missing::add, damaged::add);
     select(topics, copies, hasConnect, missing);
+    if (cluster.image().users().names().isEmpty()) {
+      note(
+          missing,
+          "any passwords, which are stored only with %s=true. ACLs name"
+              .formatted(StateFolder.PASSWORDS_KEY),
+          cluster.image().acls().all().stream()
+              .map(Acl::principal)
+              .filter(each -> each.startsWith(Subjects.USER) && !each.equals(Acl.EVERYONE))
+              .distinct());
+    }
     OffsetReplay offsets =
         StoredCluster.offsets(
             copies, topics.values().stream().map(RebuildPlan::withEpochs).toList());

@@ -25,10 +25,22 @@ class RebuildCommandTest extends TieredClusters {
   private static final String STANDARD = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
   private static final String OPEN = "allow.everyone.if.no.acl.found";
   private static final String REGISTRY = "schema.registry.listener";
+  private static final String PASSWORDS = "remote.log.state.passwords.enable";
+
+  @Test
+  void theStoreGetsNoPasswordsUnlessThatIsAskedFor() throws Exception {
+    TestCluster old = start("old", 1, AUTHORIZER, STANDARD, OPEN, "true");
+    old.run("users add alice --generate").done();
+    old.run("acls add --user alice --operation read --topic other").done();
+    old.run("topics create last").done();
+    old.await("the state", () -> plan().contains("last"));
+
+    assertThat(rebuild(old, "").out()).contains(" 0 users", "User:alice", PASSWORDS);
+  }
 
   @Test
   void aLostClusterReturnsWithItsStateAlsoAfterAnInterruption() throws Exception {
-    TestCluster old = start("old", 2, AUTHORIZER, STANDARD, OPEN, "true");
+    TestCluster old = start("old", 2, AUTHORIZER, STANDARD, OPEN, "true", PASSWORDS, "true");
     fill(old);
     old.await("the state", () -> plan().contains("\"loweredTo\":3") && plan().contains("\"last\""));
     old.close();

@@ -28,6 +28,9 @@ public record StateFolder(String clusterId, String origin, String kind) {
   /// Precedes the index of a partition of `__consumer_offsets`.
   public static final String GROUPS = "groups-";
 
+  /// Whether the state has the hashes of passwords.
+  public static final String PASSWORDS_KEY = "remote.log.state.passwords.enable";
+
   /// In the stored metadata, it has the writer's own defaults of topic configs.
   public static final ConfigResource DEFAULTS = ConfigResource.broker(0);
 
