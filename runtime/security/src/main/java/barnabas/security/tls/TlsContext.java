@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /// The key, trusted certificates and TLS settings of a listener or client. Thread-safe.
 ///
-/// Its files are reloaded before a handshake, at most once per second. Open connections are not
-/// affected.
+/// Its files are reloaded before a handshake, at most once per second. Open connections stay, as
+/// long as their [ClientTrust] does.
 public final class TlsContext {
   private static final Logger LOG = LoggerFactory.getLogger(TlsContext.class);
   private static final Duration READ_INTERVAL = Duration.ofSeconds(1);
@@ -175,6 +175,11 @@ public final class TlsContext {
 
   String name() {
     return name;
+  }
+
+  /// The certificates of the trust store; none if the JDK's are trusted. Does not block.
+  List<X509Certificate> authorities() {
+    return engines.authorities();
   }
 
   /// The engines for the files' current contents. Blocks.

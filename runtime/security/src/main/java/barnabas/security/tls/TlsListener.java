@@ -1,5 +1,7 @@
 package barnabas.security.tls;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.sockets.NewSocket;
 import barnabas.sockets.SocketOpener;
 import barnabas.world.ConnectionHandler;
@@ -7,7 +9,10 @@ import barnabas.world.Loop;
 import barnabas.world.Meter;
 import barnabas.world.Network;
 import java.nio.channels.SelectionKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 
 /// The server side of a listener's TLS handshakes. Shared by its loops.
 final class TlsListener implements SocketOpener {
@@ -65,6 +70,8 @@ final class TlsListener implements SocketOpener {
   private final class ServerEnd implements Handshake.End {
     private final NewSocket socket;
     private final Network.Acceptor acceptor;
+    private @Nullable SSLEngine engine;
+    private List<X509Certificate> authorities = List.of();
 
     ServerEnd(NewSocket socket, Network.Acceptor acceptor) {
       this.socket = socket;
@@ -73,7 +80,10 @@ final class TlsListener implements SocketOpener {
 
     @Override
     public SSLEngine newEngine() {
-      return context.refreshed().server();
+      Engines engines = context.refreshed();
+      authorities = engines.authorities();
+      engine = engines.server();
+      return engine;
     }
 
     @Override
@@ -83,6 +93,10 @@ final class TlsListener implements SocketOpener {
         return;
       }
       handshakes.add(1);
+      if (transport.peerCertificate() != null) {
+        transport.require(
+            new ClientTrust(context, requireNonNull(engine).getSession(), authorities));
+      }
       transport.open(acceptor.accepted(socket.loop()));
     }
 

@@ -35,6 +35,7 @@ final class TlsTransport implements Transport, TlsBufferLimit.Holder {
   private int reportedBytes;
   private Loop.@Nullable Timer nextReport;
   private boolean dataHeard;
+  private @Nullable ClientTrust trust;
 
   /// @param excessBytes the memory that an oversized handshake may have left in the engine
   TlsTransport(
@@ -53,6 +54,9 @@ final class TlsTransport implements Transport, TlsBufferLimit.Holder {
   @Override
   public int read(ByteBuffer target) throws IOException {
     try {
+      if (trust != null) {
+        trust.check();
+      }
       int count = reader.read(target);
       dataHeard |= count > 0;
       noteLeftovers();
@@ -124,6 +128,11 @@ final class TlsTransport implements Transport, TlsBufferLimit.Holder {
   public void movedTo(NewSocket moved) {
     socket = moved;
     report();
+  }
+
+  /// Makes each read check that the client is still trusted.
+  void require(ClientTrust given) {
+    trust = given;
   }
 
   /// Hands the connection to its handler.

@@ -99,6 +99,23 @@ class ReloadTest {
   }
 
   @Test
+  void aConnectionEndsWithTheTrustInItsClientsAuthority() throws Exception {
+    TlsContext server = listen();
+    SSLSocket certified = rig.secured(TlsContext.forClient("client", being(BROKER)));
+    SSLSocket anonymous = rig.secured();
+    mount(ALICE.keyPem() + chain(ALICE), ROOT.identity());
+    server.refreshed();
+    Rig.assertEchoes(certified);
+
+    mount(ALICE.keyPem() + chain(ALICE), BRANCH.identity());
+    server.refreshed();
+
+    assertThatThrownBy(() -> Rig.assertEchoes(certified))
+        .isInstanceOfAny(IOException.class, AssertionError.class);
+    Rig.assertEchoes(anonymous);
+  }
+
+  @Test
   void aCertificateForServersOnlyIsNotUsedBetweenNodes() throws Exception {
     TlsContext forClients = listen("ssl.client.auth", "required");
     TlsContext forNodes = listen("ssl.client.auth", "required");
