@@ -46,6 +46,7 @@ public enum ProblemKind {
   CONNECTOR_FAILING,
   CONNECTOR_SKIPPING,
   QUERY_FAILED,
+  QUERY_SKIPPING,
   DEAD_LETTERS_WAITING,
   GROUP_LOST_RECORDS,
   HOLD_WITHOUT_OFFSET,
@@ -109,6 +110,7 @@ public enum ProblemKind {
           TABLE_VALUES_SUSPECT,
           CONNECTOR_FAILING,
           QUERY_FAILED,
+          QUERY_SKIPPING,
           OTHER ->
           true;
       default -> false;

@@ -63,6 +63,12 @@ public final class SqlCommand implements Callable<Integer> {
   boolean json;
 
   @Option(
+      names = "--allow-skipped",
+      description =
+          "In a script, go on after a query that has skipped records or had failed expressions.")
+  boolean allowsSkipped;
+
+  @Option(
       names = "--url",
       paramLabel = "URL",
       description = "The SQL server's URL, such as http://127.0.0.1:8088. Skips the broker.")
@@ -96,7 +102,7 @@ public final class SqlCommand implements Callable<Integer> {
       }
     } else if (file == null && terminal.screens().in() && terminal.screens().out()) {
       SqlRest rest = SqlServers.find(connecting, terminal, url);
-      SqlPrompt.run(rest, new SqlShell(rest, terminal, variables, json, true), terminal);
+      SqlPrompt.run(rest, new SqlShell(rest, terminal, variables, json, true, true), terminal);
     } else {
       run(new SqlScript("", terminal.in()));
     }
@@ -124,7 +130,7 @@ public final class SqlCommand implements Callable<Integer> {
 
   private void run(SqlScript script) {
     SqlRest rest = SqlServers.find(connecting, terminal, url);
-    var shell = new SqlShell(rest, terminal, variables, json, false);
+    var shell = new SqlShell(rest, terminal, variables, json, false, allowsSkipped);
     try (var _ = new ShutdownHook(shell::cancel)) {
       shell.run(script);
     }

@@ -66,6 +66,11 @@ final class SqlRows {
     }
   }
 
+  /// Whether the query has skipped a record, or an expression has failed.
+  boolean hadProblems() {
+    return problemCount > 0 || (tally != null && !problems(tally).isEmpty());
+  }
+
   boolean waitsForFirstRow() {
     return quiet && id != null;
   }

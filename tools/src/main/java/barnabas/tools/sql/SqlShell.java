@@ -46,6 +46,7 @@ final class SqlShell {
   private final Terminal terminal;
   private final boolean json;
   private final boolean prompt;
+  private final boolean allowsSkipped;
   private Map<String, String> properties = Map.of();
   private Map<String, String> variables;
   private boolean hinted;
@@ -63,12 +64,15 @@ final class SqlShell {
   }
 
   /// @param prompt whether a person types the statements
+  /// @param allowsSkipped whether a query succeeds although records had problems
   SqlShell(
       SqlRest rest,
       Terminal terminal,
       Map<String, String> variables,
       boolean json,
-      boolean prompt) {
+      boolean prompt,
+      boolean allowsSkipped) {
+    this.allowsSkipped = allowsSkipped;
     this.rest = rest;
     this.terminal = terminal;
     this.variables = variables;
@@ -176,6 +180,10 @@ final class SqlShell {
     try (BufferedReader in = rest.post("/query-stream", body("sql", statement))) {
       setApart(true);
       query.print(in);
+    }
+    if (query.hadProblems() && !allowsSkipped) {
+      throw new ToolFailure(
+          "the result is incomplete, since records had problems; --allow-skipped accepts that");
     }
   }
 

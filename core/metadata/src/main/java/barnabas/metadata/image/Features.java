@@ -143,6 +143,9 @@ public final class Features {
   /// From this level on, SQL stores language version 5.
   public static final short SQL_LITERALS_LEVEL = 7;
 
+  /// From this level on, SQL stores language version 6.
+  public static final short SQL_NULLS_LEVEL = 8;
+
   /// From this level on, only leaders decide on [Holds], and queues hold their topics.
   public static final short LEADER_HOLDS_LEVEL = 8;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// Runs the suites of psycopg and node-postgres. [PostgresJdbcTest] is that of pgJDBC.
+/// Runs the suites of psycopg, psqlODBC and node-postgres. [PostgresJdbcTest] is that of pgJDBC.
 @Tag("postgres")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PostgresDriversTest {
@@ -42,6 +42,35 @@ class PostgresDriversTest {
 
     Program.Ended ended =
         server.run(Suites.CLIENTS.resolve("psycopg"), python.toString(), "-B", "test_psycopg.py");
+
+    assertThat(ended.code()).as("%s", ended.output()).isZero();
+    assertThat(ended.output()).containsPattern("Ran [1-9]\\d* tests");
+  }
+
+  @Test
+  void theSuiteOfOdbcPasses() {
+    Path home = Checkout.TARGET.resolve("odbc").toAbsolutePath();
+    Path python = home.resolve("bin/python");
+    List<String> create =
+        List.of(
+            "micromamba",
+            "create",
+            "-qy",
+            "-c",
+            "conda-forge",
+            "-p",
+            home.toString(),
+            "psqlodbc=17_00_0002",
+            "pyodbc=5.3.0");
+    new Preparation(python, create).prepare();
+
+    Program.Ended ended =
+        server.run(
+            Suites.CLIENTS.resolve("odbc"),
+            "ODBC_DRIVER=" + home.resolve("lib/psqlodbcw.so"),
+            python.toString(),
+            "-B",
+            "test_odbc.py");
 
     assertThat(ended.code()).as("%s", ended.output()).isZero();
     assertThat(ended.output()).containsPattern("Ran [1-9]\\d* tests");

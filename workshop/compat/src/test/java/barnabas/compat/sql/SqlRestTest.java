@@ -221,9 +221,14 @@ class SqlRestTest {
 
     Program.Ended ended = cli.feed(script, "sql --json --url " + url);
 
-    assertThat(ended.code()).as(ended.output()).isZero();
+    assertThat(ended.code()).as(ended.output()).isOne();
     assertThat(ended.output())
-        .contains("{\"A\":\"\\u001b[2J\"}", "topic mixed, partition 0, offset 1: ", "1 unreadable");
+        .contains(
+            "{\"A\":\"\\u001b[2J\"}",
+            "topic mixed, partition 0, offset 1: ",
+            "1 unreadable",
+            "--allow-skipped");
+    assertThat(cli.feed("SELECT * FROM mixed", "sql --allow-skipped --url " + url).code()).isZero();
   }
 
   private static JsonNode get(String path) throws Exception {

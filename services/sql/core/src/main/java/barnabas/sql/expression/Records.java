@@ -1,5 +1,6 @@
 package barnabas.sql.expression;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.application.Cluster;
@@ -15,6 +16,7 @@ import barnabas.sql.format.Codec;
 import barnabas.sql.format.Codecs;
 import barnabas.sql.format.Conversion;
 import barnabas.sql.format.Format;
+import barnabas.sql.format.Json;
 import barnabas.sql.format.Registry;
 import barnabas.sql.format.SchemaCodec;
 import barnabas.sql.format.TimePatterns;
@@ -88,11 +90,21 @@ public final class Records {
 
   /// @param registry is asked only when a record is read or written
   public Records(Source source, Supplier<Registry> registry) {
+    this(source, registry, source.language().isAtLeast(Language.V6));
+  }
+
+  /// @param exactKeys whether a key in the format KAFKA is unreadable if its text is not UTF-8.
+  ///   Otherwise different keys can give the same text
+  public Records(Source source, Supplier<Registry> registry, boolean exactKeys) {
     this.source = source;
     hasSchema = source.hasSchema();
-    keys = codec(source, Place.KEY, registry);
+    List<Field> keyColumns = source.fields(Place.KEY);
+    keys =
+        exactKeys && source.keyFormat().name().equals("KAFKA") && !keyColumns.isEmpty()
+            ? Codecs.of(source.keyFormat(), keyColumns)
+            : codec(source, Place.KEY, registry);
     values =
-        RawTextCodec.isOf(source.keyFormat()) && source.valueFormat().name().equals("JSON")
+        hasGuessedColumns()
             ? Codecs.ofGuessedJson(source.fields(Place.VALUE))
             : codec(source, Place.VALUE, registry);
     keyIndexes = indexes(column -> column.place() == Place.KEY);
@@ -146,12 +158,20 @@ public final class Records {
     return source;
   }
 
-  /// @throws SqlRefusal UNAVAILABLE if the schema registry is; the record must be read again
+  /// @throws SqlRefusal UNAVAILABLE if the schema registry is; the record must be read again.
+  ///   INVALID for a table's TRUNCATE, after which its rows would be wrong
   public Read read(Received record) {
     List<@Nullable Object> key = List.of();
     Result.Problem tooLarge = SkippedRecords.problem(record);
     if (tooLarge != null) {
       return new Read(record, key, null, record.timestampMs(), tooLarge);
+    }
+    if (source.isTableOfChanges() && record.key() == null && isTruncation(record)) {
+      throw SqlRefusal.invalid(
+          ("The database's table was truncated at offset %d of %s, and %s can't remove its rows."
+                  + " DROP it and its queries, delete the topic's records up to and including that"
+                  + " one with 'barnabas topics trim', and create them again.")
+              .formatted(record.offset(), record.partition(), source.name()));
     }
     try {
       key = key(record);
@@ -170,6 +190,20 @@ public final class Records {
         throw e;
       }
       return skipped(record, Result.Problem.Kind.UNREADABLE, e.getMessage());
+    }
+  }
+
+  /// For a query that has inferred its columns from only the first and the last records.
+  ///
+  /// @throws SqlRefusal if the record is a JSON object, and unreadable only in these columns
+  public void requireFitsGuess(Read read) {
+    if (read.problem != null
+        && hasGuessedColumns()
+        && read.record.value() instanceof ByteBuffer value
+        && Json.isObject(value)) {
+      throw SqlRefusal.invalid(
+          "A record does not fit the types that were inferred from others. Declare the columns with CREATE STREAM. It is "
+              + read.problem);
     }
   }
 
@@ -192,8 +226,7 @@ public final class Records {
   }
 
   public @Nullable ByteBuffer keyBytes(List<@Nullable Object> key) {
-    ByteBuffer bytes =
-        isMissing(key) ? null : keys.write(Arrays.copyOf(key.toArray(), keyIndexes.length));
+    ByteBuffer bytes = isMissing(key) ? null : keyColumnBytes(key);
     Source.KeyWindow window = source.window();
     if (bytes == null || window == null) {
       return bytes;
@@ -203,6 +236,48 @@ public final class Records {
       whole.putLong((Long) requireNonNull(key.getLast()));
     }
     return whole.putLong((Long) requireNonNull(key.get(keyIndexes.length))).flip();
+  }
+
+  /// Whether the key format gives these values again, also their NULLs.
+  public boolean holdsKey(List<@Nullable Object> key) {
+    try {
+      return keyColumnBytes(key) instanceof ByteBuffer bytes
+          && Arrays.asList(keys.read(bytes)).equals(key);
+    } catch (SqlRefusal e) {
+      if (e.kind() == SqlRefusal.Kind.UNAVAILABLE) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private @Nullable ByteBuffer keyColumnBytes(List<@Nullable Object> key) {
+    ByteBuffer bytes = keys.write(Arrays.copyOf(key.toArray(), keyIndexes.length));
+    return bytes == null && hasNullKeys() && source.keyFormat().name().equals("JSON")
+        ? UTF_8.encode("null")
+        : bytes;
+  }
+
+  private boolean hasGuessedColumns() {
+    return RawTextCodec.isOf(source.keyFormat()) && source.valueFormat().name().equals("JSON");
+  }
+
+  /// Whether a key of one column that is NULL is a row of the table.
+  private boolean hasNullKeys() {
+    return source.table() && source.language().isAtLeast(Language.V6);
+  }
+
+  private boolean isTruncation(Received record) {
+    try {
+      return record.value() != null
+          && ChangeCodec.isTruncation(read(record, false, record.value()));
+    } catch (SqlRefusal e) {
+      if (e.kind() == SqlRefusal.Kind.UNAVAILABLE) {
+        throw e;
+      }
+      // The caller reports the record, which has no key.
+      return false;
+    }
   }
 
   private @Nullable Object[] valueColumns(@Nullable Object[] row) {
@@ -226,7 +301,7 @@ public final class Records {
     if (key.isEmpty()) {
       return true;
     }
-    boolean missing = keyIndexes.length < 2 || source.language() == Language.V1;
+    boolean missing = (keyIndexes.length < 2 && !hasNullKeys()) || source.language() == Language.V1;
     for (int i = 0; missing && i < keyIndexes.length; i++) {
       missing = key.get(i) == null;
     }
@@ -266,6 +341,8 @@ public final class Records {
       @Nullable Object[] read = read(record, false, record.value());
       if (ChangeCodec.isDelete(read)) {
         return null;
+      } else if (ChangeCodec.isTruncation(read)) {
+        throw SqlRefusal.invalid("Debezium's TRUNCATE has no key, but this one has.");
       }
       for (int i = 0; i < read.length; i++) {
         row[valueIndexes[i]] = read[i];
@@ -350,8 +427,11 @@ public final class Records {
   }
 
   private static Codec codec(Source source, Place place, Supplier<Registry> registry) {
-    return place == Place.VALUE && source.table() && source.valueFormat().isDebezium()
-        ? new ChangeCodec(source.fields(place), fields -> codec(source, place, fields, registry))
+    return place == Place.VALUE && source.isTableOfChanges()
+        ? new ChangeCodec(
+            source.fields(place),
+            source.language(),
+            fields -> codec(source, place, fields, registry))
         : codec(source, place, source.fields(place), registry);
   }
 
@@ -360,7 +440,8 @@ public final class Records {
     Format format = place == Place.KEY ? source.keyFormat() : source.valueFormat();
     if (format.hasSchema()) {
       String subject = Registry.subject(source.topic(), place == Place.KEY);
-      return new SchemaCodec(format, columns, subject, registry, conversion(source, format, place));
+      return new SchemaCodec(
+          format, columns, subject, registry, conversion(source, format, place), source.language());
     }
     return RawTextCodec.isOf(format)
             && columns.size() == 1
@@ -371,7 +452,7 @@ public final class Records {
 
   private static Conversion conversion(Source source, Format format, Place place) {
     if (place != Place.KEY) {
-      return format.isDebezium() ? Conversion.ROUNDED_OR_NULL : Conversion.ROUNDED;
+      return Conversion.ofValues(format.isDebezium(), source.language());
     }
     return format.isDebezium() || (source.table() && source.language().isAtLeast(Language.V3))
         ? Conversion.EXACT

@@ -66,6 +66,22 @@ public record Scope(List<Slot> slots, @Nullable Scope ungrouped, IntConsumer rea
     return new Scope(slots, null);
   }
 
+  /// A field for each slot. After a join, the names begin with those of their sources.
+  public List<Field> fields() {
+    boolean isJoin = isJoin();
+    return slots.stream()
+        .map(
+            slot ->
+                new Field(
+                    slot.name.isEmpty()
+                        ? "ROWKEY"
+                        : isJoin && !slot.source.isEmpty()
+                            ? slot.source + "_" + slot.name
+                            : slot.name,
+                    slot.type))
+        .toList();
+  }
+
   public Scope plus(List<Slot> more) {
     return new Scope(Stream.concat(slots.stream(), more.stream()).toList(), ungrouped, reads);
   }

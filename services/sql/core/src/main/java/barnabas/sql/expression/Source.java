@@ -4,6 +4,7 @@ import barnabas.sql.format.Format;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlType;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,32 @@ public record Source(
         readOnly,
         deadLetters,
         language);
+  }
+
+  public Source withDeadLetters(String other) {
+    return new Source(
+        name,
+        table,
+        columns,
+        topic,
+        keyFormat,
+        valueFormat,
+        window,
+        timestamp,
+        readOnly,
+        other,
+        language);
+  }
+
+  /// Whether one of these positions in a row is that of a key column.
+  public boolean hasKeyAmong(BitSet positions) {
+    return positions.stream()
+        .anyMatch(at -> at < columns.size() && columns.get(at).place() == Place.KEY);
+  }
+
+  /// Whether it is a table whose records are Debezium's changes.
+  public boolean isTableOfChanges() {
+    return table && valueFormat.isDebezium();
   }
 
   /// Whether its keys or its values have a format with a schema.

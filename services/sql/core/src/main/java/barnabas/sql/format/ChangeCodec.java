@@ -1,6 +1,7 @@
 package barnabas.sql.format;
 
 import barnabas.sql.type.Field;
+import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import java.nio.ByteBuffer;
@@ -14,13 +15,19 @@ import org.jspecify.annotations.Nullable;
 /// the row.
 public final class ChangeCodec implements Codec {
   private static final Object[] DELETE = {};
+  private static final Object[] TRUNCATION = {};
   private static final Set<String> FIELDS =
       Set.of("BEFORE", "AFTER", "SOURCE", "TRANSACTION", "OP", "TS_MS", "TS_US", "TS_NS");
 
   private final Codec changes;
 
+  /// The columns in which a placeholder makes an update unreadable; none before language version 6.
+  private final List<Field> checked;
+
   /// @param encoding gives the codec for some fields of a change
-  public ChangeCodec(List<Field> columns, Function<List<Field>, Codec> encoding) {
+  public ChangeCodec(
+      List<Field> columns, Language language, Function<List<Field>, Codec> encoding) {
+    checked = language.isAtLeast(Language.V6) ? columns : List.of();
     changes =
         encoding.apply(
             List.of(
@@ -51,6 +58,11 @@ public final class ChangeCodec implements Codec {
     return values == DELETE;
   }
 
+  /// Whether a result of [#read] stands for a TRUNCATE.
+  public static boolean isTruncation(@Nullable Object[] values) {
+    return values == TRUNCATION;
+  }
+
   @Override
   public @Nullable Object[] read(ByteBuffer bytes) {
     return read(bytes, null);
@@ -61,7 +73,14 @@ public final class ChangeCodec implements Codec {
     @Nullable Object[] change = changes.read(bytes, schemaHeader);
     if ("d".equals(change[0])) {
       return DELETE;
+    } else if ("t".equals(change[0])) {
+      return TRUNCATION;
     } else if (change[1] instanceof List<?> row) {
+      for (int i = 0; "u".equals(change[0]) && i < checked.size(); i++) {
+        if (UnavailableValues.isPlaceholder(row.get(i), number -> number)) {
+          throw SqlRefusal.invalid(UnavailableValues.reason(checked.get(i).name()) + ".");
+        }
+      }
       return row.toArray();
     }
     throw noChange();

@@ -28,7 +28,9 @@ public final class Codecs {
     return switch (format.name()) {
       case "JSON" -> columns.isEmpty() ? none : new JsonCodec(columns, format.wrapped(), false);
       case "CONNECT_JSON", "DEBEZIUM_JSON" ->
-          key && columns.isEmpty() ? none : new EnvelopeCodec(columns, format.wrapped(), key);
+          key && columns.isEmpty()
+              ? none
+              : new EnvelopeCodec(columns, format.wrapped(), key, language);
       case "DELIMITED" -> columns.isEmpty() ? none : new DelimitedCodec(columns, format, language);
       case "KAFKA" ->
           columns.isEmpty() ? none : new KafkaCodec(columns, key || language == Language.V1);

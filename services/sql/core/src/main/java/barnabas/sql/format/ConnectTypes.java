@@ -30,7 +30,7 @@ public final class ConnectTypes {
           "io.debezium.time.IsoTime", Simple.TIME);
 
   /// Holds an integer of 256 bits.
-  private static final SqlType ANY_SCALE = new SqlType.Decimal(100, 18);
+  static final SqlType ANY_SCALE = new SqlType.Decimal(100, 18);
 
   private ConnectTypes() {}
 

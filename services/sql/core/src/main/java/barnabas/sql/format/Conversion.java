@@ -1,5 +1,6 @@
 package barnabas.sql.format;
 
+import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import barnabas.sql.type.SqlType.Simple;
@@ -18,6 +19,9 @@ public enum Conversion {
   /// As [#ROUNDED], but gives NULL for a database's value that SQL's type lacks.
   ROUNDED_OR_NULL,
 
+  /// As [#ROUNDED], but refuses a decimal that would lose digits in the type that SQL infers for a
+  /// decimal without a scale.
+  ROUNDED_IF_DECLARED,
   /// Refuses it. For keys, since rounded keys would merge.
   EXACT;
 
@@ -27,6 +31,15 @@ public enum Conversion {
       Pattern.compile("(?i)nan|(positive_|negative_|[+-])?infinity");
   private static final Pattern TIME_OF_DAY = Pattern.compile("\\d[T ]\\d");
   private static final Pattern WHOLE = Pattern.compile("-?\\d{1,18}");
+
+  /// The rule for the values of a stream or table.
+  ///
+  /// @param ofDatabase whether they have the types of a database
+  public static Conversion ofValues(boolean ofDatabase, Language language) {
+    return language.isAtLeast(Language.V6)
+        ? ROUNDED_IF_DECLARED
+        : ofDatabase ? ROUNDED_OR_NULL : ROUNDED;
+  }
 
   /// @throws SqlRefusal if this rule refuses the value
   @Nullable Object scalar(Object given, Schema from, SqlType to) {
@@ -53,7 +66,8 @@ public enum Conversion {
     if (value instanceof BigDecimal exact
         && result instanceof BigDecimal rounded
         && exact.compareTo(rounded) != 0
-        && ConnectTypes.hasGuessedScale(from, to)) {
+        && (ConnectTypes.hasGuessedScale(from, to)
+            || (this == ROUNDED_IF_DECLARED && to.equals(ConnectTypes.ANY_SCALE)))) {
       throw SqlRefusal.invalid(
           "%s would lose digits as %s. Declare the column with the scale that it needs."
               .formatted(Scalars.shown(exact.toString()), to));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.sql.type.Casts;
 import barnabas.sql.type.Field;
+import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import barnabas.sql.type.Values;
@@ -41,11 +42,11 @@ final class EnvelopeCodec implements Codec {
   private record Known(ByteBuffer head, Function<ByteBuffer, @Nullable Object[]> reader) {}
 
   /// A key is always written as a struct, because sinks take the names of key columns from it.
-  EnvelopeCodec(List<Field> columns, boolean wrapped, boolean key) {
+  EnvelopeCodec(List<Field> columns, boolean wrapped, boolean key, Language language) {
     this.columns = List.copyOf(columns);
     this.key = key;
     this.wrapped = wrapped || columns.size() != 1;
-    conversion = key ? Conversion.EXACT : Conversion.ROUNDED_OR_NULL;
+    conversion = key ? Conversion.EXACT : Conversion.ofValues(true, language);
     plain = new SchemalessReader(columns, this.wrapped || key, conversion);
   }
 

@@ -110,6 +110,14 @@ public final class Json {
     }
   }
 
+  public static boolean isObject(ByteBuffer bytes) {
+    try {
+      return read(bytes, in -> in.skipChildren().currentToken() == JsonToken.END_OBJECT);
+    } catch (SqlRefusal _) {
+      return false;
+    }
+  }
+
   /// Reads the value at the current token. A name that an object repeats has its last value.
   ///
   /// @param onRepeatedName runs for each such name

@@ -19,8 +19,8 @@ final class KafkaCodec implements Codec {
 
   private final Field column;
 
-  /// Whether invalid UTF-8 becomes U+FFFD, as in ksqlDB. True for keys, because streams often
-  /// declare an unused binary key as a STRING, and everywhere in language version 1.
+  /// Whether invalid UTF-8 becomes U+FFFD, as in ksqlDB. Streams often declare an unused binary key
+  /// as a STRING.
   private final boolean lenient;
 
   KafkaCodec(List<Field> columns, boolean lenient) {

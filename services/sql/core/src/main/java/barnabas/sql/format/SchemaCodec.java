@@ -9,6 +9,7 @@ import barnabas.schemas.format.ParsedSchema;
 import barnabas.schemas.format.SchemaType;
 import barnabas.schemas.format.WireFormat;
 import barnabas.sql.type.Field;
+import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import com.github.benmanes.caffeine.cache.Cache;
@@ -17,9 +18,11 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +51,9 @@ public final class SchemaCodec implements Codec {
   private final Supplier<Registry> registry;
   private final Conversion conversion;
 
+  /// Protobuf reads a missing field as 0, false or empty, unless the field tracks its presence.
+  private final boolean checksNulls;
+
   /// Weak keys are compared by identity, which is quick.
   private final Cache<Schema, ConnectValues.Reader> readers =
       Caffeine.newBuilder().weakKeys().maximumSize(SCHEMAS_MAX).executor(Runnable::run).build();
@@ -62,7 +68,9 @@ public final class SchemaCodec implements Codec {
       List<Field> columns,
       String subject,
       Supplier<Registry> registry,
-      Conversion conversion) {
+      Conversion conversion,
+      Language language) {
+    checksNulls = format.isProtobuf() && language.isAtLeast(Language.V6);
     this.conversion = conversion;
     this.format = format;
     this.columns = List.copyOf(columns);
@@ -94,6 +102,8 @@ public final class SchemaCodec implements Codec {
     if (format.nullables() != null) {
       boolean wrappers = format.nullables().equals("WRAPPER");
       options.add(wrappers ? DataOption.GENERATE_WRAPPERS : DataOption.OPTIONAL_KEYWORD);
+    } else if (checksNulls && format.usesRegistry()) {
+      options.add(DataOption.OPTIONAL_KEYWORD);
     }
     String name = format.fullName() == null && avro ? avroName : format.fullName();
     try {
@@ -152,6 +162,9 @@ public final class SchemaCodec implements Codec {
     }
     try {
       byte[] payload = with.target.codec().write(value);
+      if (checksNulls && hasNull(Arrays.asList(values))) {
+        requireNulls(values, with.target.codec(), payload);
+      }
       Integer id = format.schemaId();
       return ByteBuffer.wrap(
           id == null
@@ -166,6 +179,51 @@ public final class SchemaCodec implements Codec {
     return format.isProtobuf()
         ? SchemaType.PROTOBUF
         : format.isAvro() ? SchemaType.AVRO : SchemaType.JSON;
+  }
+
+  private void requireNulls(@Nullable Object[] values, DataCodec codec, byte[] payload) {
+    var read =
+        (List<?>)
+            Objects.requireNonNull(
+                readers
+                    .get(codec.schema(), this::reader)
+                    .read(codec.read(ByteBuffer.wrap(payload))));
+    for (int i = 0; i < values.length; i++) {
+      if (!keepsNulls(values[i], read.get(i))) {
+        throw Scalars.within(
+            "Column",
+            columns.get(i),
+            SqlRefusal.invalid(
+                "The Protobuf schema of %s can't hold a NULL here. COALESCE gives it a value."
+                    .formatted(subject)));
+      }
+    }
+  }
+
+  private static boolean hasNull(@Nullable Object value) {
+    return switch (value) {
+      case null -> true;
+      case List<?> list -> list.stream().anyMatch(SchemaCodec::hasNull);
+      case Map<?, ?> map -> map.values().stream().anyMatch(SchemaCodec::hasNull);
+      default -> false;
+    };
+  }
+
+  private static boolean keepsNulls(@Nullable Object written, @Nullable Object read) {
+    return switch (written) {
+      case null -> read == null;
+      case List<?> list when read instanceof List<?> other ->
+          list.size() == other.size()
+              && IntStream.range(0, list.size())
+                  .allMatch(i -> keepsNulls(list.get(i), other.get(i)));
+      case Map<?, ?> map when read instanceof Map<?, ?> other ->
+          map.entrySet().stream()
+              .allMatch(
+                  each ->
+                      other.containsKey(each.getKey())
+                          && keepsNulls(each.getValue(), other.get(each.getKey())));
+      default -> true;
+    };
   }
 
   /// Its results are lists with a value for each column.

@@ -6,6 +6,9 @@ final class AggregateFunctions {
 
   private static final String OF_REALS = "(x DOUBLE) -> DOUBLE";
 
+  /// One value more than a result can have, so that the excess is noticed.
+  private static final int KEPT_MAX = Fold.VALUES_MAX + 1;
+
   static {
     numbers(CATALOG);
     values(CATALOG);
@@ -20,17 +23,21 @@ final class AggregateFunctions {
             "COUNT_DISTINCT",
             "The number of distinct values; an estimate from 2,048 on. For streams only.")
         .folded("(value ANY) -> BIGINT", DistinctCount::new);
-    c.aggregate("SUM", "The sum; 0 without values.").folded("(x NUMBER) -> NUMBER", Sums::sum);
-    c.aggregate("SUM_LIST", "The sum of the elements of all arrays; 0 without any.")
-        .folded("(array ARRAY<NUMBER>) -> NUMBER", Sums.OfElements::new);
-    c.aggregate("AVG", "The mean; 0 without values.").folded(OF_REALS, Sums::mean);
-    c.aggregate("STDDEV_SAMPLE", "The sample standard deviation; 0 with fewer than two values.")
-        .folded(OF_REALS, Moments::new);
+    c.aggregate("SUM", "The sum; NULL without values.")
+        .folded("(x NUMBER) -> NUMBER", b -> new CountedAggregate(b, Sums.sum(b), 1));
+    c.aggregate("SUM_LIST", "The sum of the elements of all arrays; NULL without arrays.")
+        .folded(
+            "(array ARRAY<NUMBER>) -> NUMBER",
+            b -> new CountedAggregate(b, new Sums.OfElements(b), 1));
+    c.aggregate("AVG", "The mean; NULL without values.")
+        .folded(OF_REALS, b -> new CountedAggregate(b, Sums.mean(b), 1));
+    c.aggregate("STDDEV_SAMPLE", "The sample standard deviation; NULL with fewer than two values.")
+        .folded(OF_REALS, b -> new CountedAggregate(b, new Moments(b), 2));
     c.synonym("STDDEV_SAMP", "STDDEV_SAMPLE");
     c.aggregate(
             "CORRELATION",
-            "Pearson's coefficient of the rows that have both; NaN with fewer than two.")
-        .folded("(x DOUBLE, y DOUBLE) -> DOUBLE", Moments::new);
+            "Pearson's coefficient of the rows that have both; NULL with fewer than two.")
+        .folded("(x DOUBLE, y DOUBLE) -> DOUBLE", b -> new CountedAggregate(b, new Moments(b), 2));
   }
 
   private static void values(FunctionCatalog c) {
@@ -51,12 +58,16 @@ final class AggregateFunctions {
     c.aggregate("TOPKDISTINCT", "The k greatest distinct values. For streams only.")
         .folded(
             "(value ORDERED, k INTEGER) -> ARRAY<ORDERED>", b -> OrderedAggregates.Top.of(b, true));
-    c.aggregate("COLLECT_LIST", "The first 1,000 values, NULL included.")
-        .folded("(value T) -> ARRAY<T>", CollectingAggregates.All::new);
-    c.aggregate("COLLECT_SET", "The first 1,000 distinct values, NULL included. For streams only.")
-        .folded("(value T) -> ARRAY<T>", b -> new CollectingAggregates.Listed(b, true));
-    c.aggregate("HISTOGRAM", "How often each of the first 1,000 distinct values occurs.")
-        .folded("(value STRING) -> MAP<STRING, BIGINT>", CollectingAggregates.Histogram::new);
+    c.aggregate("COLLECT_LIST", "The values, NULL included. Fails beyond 1,000.")
+        .folded("(value T) -> ARRAY<T>", b -> new CollectingAggregates.All(b, KEPT_MAX));
+    c.aggregate(
+            "COLLECT_SET",
+            "The distinct values, NULL included. Fails beyond 1,000. For streams only.")
+        .folded("(value T) -> ARRAY<T>", b -> new CollectingAggregates.Listed(b, true, KEPT_MAX));
+    c.aggregate("HISTOGRAM", "How often each value occurs. Fails beyond 1,000 distinct values.")
+        .folded(
+            "(value STRING) -> MAP<STRING, BIGINT>",
+            b -> new CollectingAggregates.Histogram(b, KEPT_MAX));
     byOffset(
         c.aggregate("EARLIEST_BY_OFFSET", "The first value, or the first n. For streams only."),
         false);

@@ -1,5 +1,6 @@
 package barnabas.sql.function;
 
+import barnabas.sql.type.SqlRefusal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -7,17 +8,26 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The aggregate functions that collect values, such as COLLECT_LIST. Each keeps at most
-/// [Fold#VALUES_MAX] values and ignores the rest.
+/// The aggregate functions that collect values, such as COLLECT_LIST. Each keeps at most `keptMax`
+/// values and ignores the rest. A state with more than [Fold#VALUES_MAX] is incomplete, so it has
+/// no result and never changes again.
 final class CollectingAggregates {
   private CollectingAggregates() {}
+
+  private static void requireComplete(int size) {
+    if (size > Fold.VALUES_MAX) {
+      throw SqlRefusal.invalid("A group has more than " + Fold.VALUES_MAX + " values to collect.");
+    }
+  }
 
   /// Collects values in arrival order.
   static sealed class Listed extends Fold {
     private final boolean distinct;
+    private final int keptMax;
 
-    Listed(Binding binding, boolean distinct) {
+    Listed(Binding binding, boolean distinct, int keptMax) {
       super(binding);
+      this.keptMax = keptMax;
       this.distinct = distinct;
     }
 
@@ -30,7 +40,7 @@ final class CollectingAggregates {
     public Object merge(@Nullable Object state, @Nullable Object other) {
       List<@Nullable Object> values = list(state);
       for (Object value : list(other)) {
-        if (values.size() < VALUES_MAX && !(distinct && values.contains(value))) {
+        if (values.size() < keptMax && !(distinct && values.contains(value))) {
           values.add(value);
         }
       }
@@ -39,28 +49,34 @@ final class CollectingAggregates {
 
     @Override
     public Object result(@Nullable Object state) {
+      requireComplete(list(state).size());
       return new ArrayList<>(list(state));
     }
   }
 
   /// COLLECT_LIST, which keeps duplicates and can therefore retract a value.
   static final class All extends Listed implements Aggregate.Reversible {
-    All(Binding binding) {
-      super(binding, false);
+    All(Binding binding, int keptMax) {
+      super(binding, false, keptMax);
     }
 
     @Override
     public Object remove(@Nullable Object state, @Nullable Object[] arguments) {
       List<@Nullable Object> values = list(state);
-      values.reversed().remove(arguments[0]);
+      if (values.size() <= VALUES_MAX) {
+        values.reversed().remove(arguments[0]);
+      }
       return values;
     }
   }
 
   /// HISTOGRAM: a count for each non-null value.
   static final class Histogram extends Fold implements Aggregate.Reversible {
-    Histogram(Binding binding) {
+    private final int keptMax;
+
+    Histogram(Binding binding, int keptMax) {
       super(binding);
+      this.keptMax = keptMax;
     }
 
     @Override
@@ -82,15 +98,16 @@ final class CollectingAggregates {
 
     @Override
     public Object result(@Nullable Object state) {
+      requireComplete(counts(state).size());
       return new LinkedHashMap<>(counts(state));
     }
 
-    private static Object change(Map<Object, Long> counts, @Nullable Object value, long by) {
-      if (value != null) {
+    private Object change(Map<Object, Long> counts, @Nullable Object value, long by) {
+      if (value != null && counts.size() <= VALUES_MAX) {
         long count = counts.getOrDefault(value, 0L) + by;
         if (count <= 0) {
           counts.remove(value);
-        } else if (counts.size() < VALUES_MAX || counts.containsKey(value)) {
+        } else if (counts.size() < keptMax || counts.containsKey(value)) {
           counts.put(value, count);
         }
       }

@@ -65,8 +65,10 @@ public final class Functions {
   /// Binds an aggregate function. It is [Aggregate.Reversible] if it can aggregate a table.
   ///
   /// @throws SqlRefusal if there is none of this name, or it does not take these arguments
-  public static Aggregate aggregate(String name, List<Argument> arguments) {
-    return entry(name).aggregate(arguments);
+  public static Aggregate aggregate(String name, List<Argument> arguments, Language language) {
+    FunctionEntry earlier =
+        language.isAtLeast(Language.V6) ? null : Version5Functions.CATALOG.find(name);
+    return (earlier == null ? entry(name) : earlier).aggregate(arguments);
   }
 
   private static FunctionEntry entry(String name) {

@@ -18,7 +18,7 @@ final class Sums {
     return binding.type() == Simple.DOUBLE ? new OfDoubles(binding, false) : new Exact(binding);
   }
 
-  static Aggregate mean(Binding binding) {
+  static Aggregate.Reversible mean(Binding binding) {
     return new OfDoubles(binding, true);
   }
 

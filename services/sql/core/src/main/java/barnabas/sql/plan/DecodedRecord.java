@@ -1,21 +1,16 @@
 package barnabas.sql.plan;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.application.Received;
-import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
-import barnabas.record.Header;
 import barnabas.sql.engine.Packet;
-import barnabas.sql.engine.Result;
 import barnabas.sql.engine.Result.Problem;
 import barnabas.sql.expression.Records;
-import barnabas.sql.expression.Source;
+import barnabas.sql.topic.SkippedRecords;
+import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.Values;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A record as one input of a query has decoded it.
@@ -23,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// @param next the same record for a further input, if several read its topic
 record DecodedRecord(Flow.Input input, Records.Read read, @Nullable DecodedRecord next)
     implements InputRecord {
-  private static final String DEAD = "__sql.errors.";
 
   /// @param inputs at least one of which reads the record's topic
   static DecodedRecord of(List<Flow.Input> inputs, Received record) {
@@ -95,29 +89,14 @@ record DecodedRecord(Flow.Input input, Records.Read read, @Nullable DecodedRecor
       }
       step.accept(new Event(key, row, read.timeMs(), origin), out);
     } else if (problem != null) {
-      out.accept(Packet.done(problem));
-      Source source = input.records().source();
-      // A dead letter is not dead-lettered again, or it could cycle between two topics.
-      if (source.deadLetters() != null
-          && record.headers().stream().noneMatch(each -> each.key().startsWith(DEAD))) {
-        out.accept(
-            Packet.done(new Result.Write(deadLetter(source.deadLetters(), record, problem), true)));
+      if (input.stopsAtLargeRecord() && SkippedRecords.problem(record) != null) {
+        throw SqlRefusal.limit(
+            "Offset %d of %s: %s The query continues with a larger -Xmx in sql.flink.jvm.options."
+                .formatted(record.offset(), record.partition(), problem.reason()));
       }
+      input.records().requireFitsGuess(read);
+      out.accept(Packet.done(problem));
+      new DeadLetters(input.records().source().deadLetters()).add(record, problem, out);
     }
-  }
-
-  /// The original record, with the headers that Kafka Connect adds to its dead letters. It gets the
-  /// current timestamp, so that retention does not delete it at once.
-  private static ProducerRecord deadLetter(String topic, Received record, Problem problem) {
-    List<Header> headers = new ArrayList<>(record.headers());
-    BiConsumer<String, Object> add =
-        (key, value) -> headers.add(new Header(DEAD + key, UTF_8.encode(value.toString())));
-    add.accept("topic", problem.topic());
-    add.accept("partition", problem.partition());
-    add.accept("offset", problem.offset());
-    add.accept("timestamp", record.timestampMs());
-    add.accept("reason", problem.reason());
-    return new ProducerRecord(
-        topic, ProducerRecord.ANY, ProducerRecord.NOW, record.key(), record.value(), headers);
   }
 }

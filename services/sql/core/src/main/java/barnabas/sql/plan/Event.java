@@ -171,6 +171,11 @@ record Event(
             origin.headers));
   }
 
+  /// Whether it is a table's row for the group NULL, which equals no key in a join.
+  boolean hasNullKey() {
+    return key.size() == 1 && key.getFirst() == null;
+  }
+
   Event withKey(List<@Nullable Object> other) {
     return new Event(other, values, timeMs, origin);
   }
@@ -206,9 +211,11 @@ record Event(
     return list == null ? null : ((List<?>) list).toArray();
   }
 
+  Result.Problem problem(Result.Problem.Kind kind, String reason) {
+    return new Result.Problem(kind, origin.topic, origin.partition, origin.offset, reason);
+  }
+
   private void report(Result.Problem.Kind kind, String reason, Packet.Output out) {
-    out.accept(
-        Packet.done(
-            new Result.Problem(kind, origin.topic, origin.partition, origin.offset, reason)));
+    out.accept(Packet.done(problem(kind, reason)));
   }
 }

@@ -33,7 +33,11 @@ final class Flow {
   private final List<String> warnings = new ArrayList<>();
   private final BitSet firstInputReads = new BitSet();
   private final Language language;
+  private final boolean persistent;
   private @Nullable Topics topics;
+
+  /// Null if the rows go to a client.
+  private @Nullable Records sink;
 
   /// Whether the watermark waits for idle partitions.
   private boolean waitsForIdle;
@@ -52,15 +56,22 @@ final class Flow {
   /// @param tombstones whether records with a null value are passed on too
   /// @param lookedUp whether it is the table of a stream-table join, which has no stream time
   /// @param unread the positions in its rows that no step needs, and that are set to NULL
+  /// @param stopsAtLargeRecord whether a record that is too large to read fails the query
   @SuppressWarnings("ArrayRecordComponent")
   record Input(
-      Records records, Event.Step next, boolean tombstones, boolean lookedUp, int[] unread) {
+      Records records,
+      Event.Step next,
+      boolean tombstones,
+      boolean lookedUp,
+      int[] unread,
+      boolean stopsAtLargeRecord) {
     String topic() {
       return records.source().topic();
     }
   }
 
-  Flow(Language language) {
+  Flow(Language language, boolean persistent) {
+    this.persistent = persistent;
     this.language = language;
     this.waitsForIdle = language.isAtLeast(Language.V3);
   }
@@ -88,15 +99,41 @@ final class Flow {
     if (inputs.isEmpty()) {
       relation = relation.after(relation.scope().withReads(this::noteRead), false);
     }
-    inputs.add(new Input(records(source), relation.end(), tombstones, lookedUp, new int[0]));
+    boolean isV6 = language.isAtLeast(Language.V6);
+    inputs.add(
+        new Input(
+            records(source, isV6),
+            relation.end(),
+            tombstones,
+            lookedUp,
+            new int[0],
+            isV6 && persistent));
     addExplanation(
         "read " + source.kind() + " " + source.name() + " from topic '" + source.topic() + "'");
     return relation;
   }
 
+  /// Sets the stream or table that gets the rows.
+  Records writeTo(Source target) {
+    sink = records(target, false);
+    return sink;
+  }
+
+  /// Whether a group with a NULL in its key can be a row of the result.
+  boolean holdsGroup(List<@Nullable Object> key) {
+    return language.isAtLeast(Language.V6) && (sink == null || sink.holdsKey(key));
+  }
+
+  /// Those for the rows that the result can't hold.
+  DeadLetters deadLetters() {
+    return sink != null && language.isAtLeast(Language.V6)
+        ? new DeadLetters(inputs.getFirst().records().source().deadLetters())
+        : DeadLetters.NONE;
+  }
+
   /// They have the schema registry once the flow is connected to the cluster.
-  Records records(Source source) {
-    return new Records(source, () -> requireNonNull(topics).registry());
+  private Records records(Source source, boolean exactKeys) {
+    return new Records(source, () -> requireNonNull(topics).registry(), exactKeys);
   }
 
   /// A table's newest rows. It is loaded when it is first asked.
@@ -145,19 +182,21 @@ final class Flow {
   }
 
   /// Leaves the columns that no expression reads out of the packets of a stream that is joined with
-  /// tables. Stored rows stay whole, because CREATE OR REPLACE may select other columns of them.
-  /// Called once all expressions are compiled.
+  /// tables. Stored rows stay whole, because CREATE OR REPLACE may select other columns of them. A
+  /// stream's key that no expression reads may be any bytes. Called once all expressions are
+  /// compiled.
   void pruneColumns() {
     Input first = inputs.getFirst();
     Source source = first.records().source();
-    if (inputs.size() > 1
-        && !source.table()
-        && delayMs == 0
-        && inputs.stream().skip(1).allMatch(Input::lookedUp)) {
-      int width = Scope.of(source, "").slots().size();
-      int[] unread = IntStream.range(0, width).filter(at -> !firstInputReads.get(at)).toArray();
-      inputs.set(0, new Input(first.records, first.next, first.tombstones, false, unread));
+    if (source.table() || !inputs.stream().skip(1).allMatch(Input::lookedUp)) {
+      return;
     }
+    int width = inputs.size() > 1 && delayMs == 0 ? Scope.of(source, "").slots().size() : 0;
+    int[] unread = IntStream.range(0, width).filter(at -> !firstInputReads.get(at)).toArray();
+    Records records = source.hasKeyAmong(firstInputReads) ? first.records : records(source, false);
+    inputs.set(
+        0,
+        new Input(records, first.next, first.tombstones, false, unread, first.stopsAtLargeRecord));
   }
 
   /// Notes that the rows get a key other than that of their records.

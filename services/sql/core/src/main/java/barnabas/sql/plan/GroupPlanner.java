@@ -6,6 +6,7 @@ import barnabas.sql.expression.Source;
 import barnabas.sql.expression.TypedExpression;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Select;
+import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import java.util.Arrays;
@@ -155,8 +156,16 @@ final class GroupPlanner {
   private @Nullable Event member(Event event, Packet.Output out) {
     List<@Nullable Object> key =
         Arrays.asList(TypedExpression.all(grouping.keys(), event.row(), event.failures(out)));
-    if (key.contains(null)) {
-      event.drop("GROUP BY " + result.keys().get(key.indexOf(null)).name() + " is NULL.", out);
+    if (key.contains(null) && !flow.holdsGroup(key)) {
+      String reason = "GROUP BY " + result.keys().get(key.indexOf(null)).name() + " is NULL.";
+      String hint = " The result's key format has no NULL; KEY_FORMAT='JSON' has.";
+      flow.deadLetters()
+          .drop(
+              event,
+              input.scope().fields(),
+              event.row(),
+              reason + (select.language().isAtLeast(Language.V6) ? hint : ""),
+              out);
       return null;
     }
     return event.withKey(key).with(grouping.arguments(event.row(), event.failures(out)));

@@ -60,7 +60,8 @@ final class Grouping {
       Object meaning = input.meaning(call);
       if (slots.stream().noneMatch(slot -> slot.meaning().equals(meaning))) {
         List<TypedExpression> given = compiler.compile(call.arguments());
-        Aggregate aggregate = Functions.aggregate(call.function(), Compiler.arguments(call, given));
+        Aggregate aggregate =
+            Functions.aggregate(call.function(), Compiler.arguments(call, given), language);
         int index = aggregates.size();
         aggregates.add(aggregate);
         results.add(

@@ -192,7 +192,7 @@ public final class InferredSource {
   }
 
   private boolean readsAll() {
-    return isPull() && (select.limit() < 0 || Grouping.isIn(select) || !select.orderBy().isEmpty());
+    return isPull() && !PullQuery.endsEarly(select);
   }
 
   private void sampleBothEnds() {
@@ -261,7 +261,7 @@ public final class InferredSource {
         new Bounds(
             Scope.of(raw, select.sources().getFirst().alias()), isPull() ? select.where() : null);
     var values = new ScannedValues(bytesMax);
-    try (var scan = new LogScan(topics, raw, bounds)) {
+    try (var scan = new LogScan(topics, new Records(raw, topics::registry), bounds, false)) {
       while (scan.step(values)) {
         Evaluation.checkCancelled();
       }

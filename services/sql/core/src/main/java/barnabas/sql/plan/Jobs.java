@@ -98,6 +98,14 @@ public final class Jobs {
       return flow().inputs().stream().map(input -> input.records().source()).toList();
     }
 
+    /// The tables whose versions it joins with the rows of a stream.
+    public List<Source> versionedTables() {
+      return flow().inputs().stream()
+          .filter(Flow.Input::lookedUp)
+          .map(input -> input.records().source())
+          .toList();
+    }
+
     Flow flow() {
       return sink == null ? planner().toClient() : planner().toTopic(sink);
     }

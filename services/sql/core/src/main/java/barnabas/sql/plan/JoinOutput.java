@@ -41,12 +41,11 @@ record JoinOutput(
         event.origin());
   }
 
-  /// For a stream's row that can't have a partner.
+  /// For a stream's row whose key is NULL. An inner join filters it out, like any row without a
+  /// partner.
   void giveWithoutKey(Event event, boolean right, Packet.Output out) {
     if (keeps(right)) {
       next.accept(with(event, right, null, 0), out);
-    } else {
-      event.drop("The key of the join is NULL.", out);
     }
   }
 }

@@ -303,7 +303,13 @@ final class JoinPlanner {
         kind() + " join by foreign key");
     flow.add(new TableStages.ForeignKeyCheck(end), "keep each row's newest result");
     left.leadTo(Event.Step.toStage(first, false));
-    right.leadTo(Event.Step.toStage(first + 1, true));
+    Event.Step toJoin = Event.Step.toStage(first + 1, true);
+    right.leadTo(
+        (event, out) -> {
+          if (!event.hasNullKey()) {
+            toJoin.accept(event, out);
+          }
+        });
     return new Relation(
         both().plus(List.of(Scope.Slot.computed(end, rightKey.type()))),
         true,

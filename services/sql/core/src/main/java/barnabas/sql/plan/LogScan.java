@@ -28,13 +28,18 @@ final class LogScan implements Scan {
 
   private final Topics topics;
   private final Records records;
+  private final boolean endsEarly;
   private final Map<TopicPartition, Long> ends = new TreeMap<>();
   private final ArrayDeque<Map<TopicPartition, Long>> turns = new ArrayDeque<>();
   private @Nullable TimestampMerge<Records.Read> merge;
 
-  LogScan(Topics topics, Source source, Bounds bounds) {
+  /// @param endsEarly whether the query may end before the last record, and so has inferred its
+  ///   columns from a sample
+  LogScan(Topics topics, Records records, Bounds bounds, boolean endsEarly) {
+    this.endsEarly = endsEarly;
     this.topics = topics;
-    records = new Records(source, topics::registry);
+    this.records = records;
+    Source source = records.source();
     List<TopicPartition> all = topics.require(source.topic()).partitions();
     Set<Object> wanted = bounds.values("ROWPARTITION", SqlType.Simple.INTEGER);
     List<TopicPartition> partitions =
@@ -85,6 +90,9 @@ final class LogScan implements Scan {
         close();
         break;
       } else if (read.problem() != null) {
+        if (endsEarly) {
+          records.requireFitsGuess(read);
+        }
         rows.add(read.problem());
       } else if (read.row() != null && !rows.add(read.row())) {
         return false;

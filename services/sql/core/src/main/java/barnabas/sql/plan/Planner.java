@@ -53,7 +53,7 @@ public final class Planner {
   /// @param persistent whether its rows go to a topic
   public Planner(Select select, List<Source> sources, boolean persistent) {
     this.sources = sources;
-    flow = new Flow(select.language());
+    flow = new Flow(select.language(), persistent);
     requireContinuous(select, persistent);
     boolean tombstones =
         first().table() || (persistent && sources.size() == 1 && !Grouping.isIn(select));
@@ -162,7 +162,8 @@ public final class Planner {
   ///
   /// @param sink has the columns of [#sinkColumns]
   Flow toTopic(Source sink) {
-    Records records = flow.records(sink);
+    Records records = flow.writeTo(sink);
+    List<Field> fields = sink.columns().stream().map(Source.Column::field).toList();
     // Readers would prefer the schema id in a source record's header to that of the result.
     boolean hasSchemas = sink.hasSchema() || sources.stream().anyMatch(Source::hasSchema);
     List<TypedExpression> laidOut = layOut(sink);
@@ -185,7 +186,14 @@ public final class Planner {
             if (e.kind() == SqlRefusal.Kind.UNAVAILABLE) {
               throw e;
             }
-            event.drop("The row can't be written: " + e.getMessage(), out);
+            String reason = "The row can't be written: " + e.getMessage();
+            flow.deadLetters()
+                .drop(
+                    event,
+                    row == null ? List.of() : fields,
+                    row == null ? new Object[0] : row,
+                    reason,
+                    out);
             return;
           }
           out.accept(Packet.done(new Result.Write(notFromFuture(record), false)));

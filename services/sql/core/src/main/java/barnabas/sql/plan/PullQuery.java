@@ -20,6 +20,7 @@ import barnabas.sql.type.Types;
 import barnabas.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -54,6 +55,7 @@ public final class PullQuery {
   /// The columns, and then what ORDER BY sorts by.
   private final List<TypedExpression> values;
 
+  private final BitSet reads = new BitSet();
   private final Set<String> keys = new LinkedHashSet<>();
   private final Map<List<@Nullable Object>, Grouping.Group> groups = new LinkedHashMap<>();
   private final Set<List<@Nullable Object>> seen = new HashSet<>();
@@ -72,7 +74,10 @@ public final class PullQuery {
       throw SqlRefusal.invalid(
           "Pull queries don't support JOIN, WINDOW or PARTITION BY. Add EMIT CHANGES if you intended to issue a push query.");
     }
-    input = source == null ? Scope.EMPTY : Scope.of(source, select.sources().getFirst().alias());
+    input =
+        source == null
+            ? Scope.EMPTY
+            : Scope.of(source, select.sources().getFirst().alias()).withReads(reads::set);
     where = new Compiler(input).condition(select.where(), "WHERE");
     var projection = new Projection(select, input, true);
     grouping =
@@ -106,6 +111,11 @@ public final class PullQuery {
       }
     }
     left = select.limit() < 0 ? Long.MAX_VALUE : select.limit();
+  }
+
+  /// Whether its LIMIT can end it before the last record.
+  static boolean endsEarly(Select select) {
+    return select.limit() >= 0 && !Grouping.isIn(select) && select.orderBy().isEmpty();
   }
 
   public List<Field> columns() {
@@ -146,7 +156,11 @@ public final class PullQuery {
             bounds.keys(source.fields(Source.Place.KEY)),
             source.window() != null,
             topics)
-        : new LogScan(topics, source, bounds);
+        : new LogScan(
+            topics,
+            new Records(source, topics::registry, source.hasKeyAmong(reads)),
+            bounds,
+            endsEarly(select));
   }
 
   /// Reads some more.

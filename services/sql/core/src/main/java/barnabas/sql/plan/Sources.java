@@ -263,8 +263,23 @@ public final class Sources {
         columns,
         properties.getOrDefault("KAFKA_TOPIC", defaults.topicPrefix() + create.name()),
         format("KEY", inheritedKeyFormat(query.first(), keys), keys.size() > 1),
-        valueFormat(query.first().valueFormat().ofResults(), columns),
+        keepingNulls(valueFormat(query.first().valueFormat().ofResults(), columns)),
         query.window());
+  }
+
+  /// Only for a result: in the records of another producer, a missing field may stand for 0.
+  private Format keepingNulls(Format format) {
+    return format.name().equals("PROTOBUF_NOSR")
+            && format.nullables() == null
+            && create.language().isAtLeast(Language.V6)
+        ? new Format(
+            format.name(),
+            format.delimiter(),
+            format.wrapped(),
+            format.schemaId(),
+            format.fullName(),
+            "OPTIONAL")
+        : format;
   }
 
   private Format inheritedKeyFormat(Source first, List<SqlType> keys) {

@@ -54,6 +54,9 @@ final class TableStages {
     @Override
     public void process(Packet packet, State state, Packet.Output out) {
       Event.Sent sent = Event.Sent.of(packet);
+      if (sent.event().hasNullKey() && !joined.keeps(sent.right())) {
+        return;
+      }
       Stored.store(state, Packed.of(sent.right()), sent.event());
       Stored partner = Stored.load(state, Packed.of(!sent.right()));
       joined

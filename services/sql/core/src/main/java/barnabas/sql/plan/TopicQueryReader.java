@@ -5,11 +5,13 @@ import barnabas.sql.engine.Packet;
 import barnabas.sql.engine.QueryReader;
 import barnabas.sql.engine.Result.Problem;
 import barnabas.sql.plan.StreamClocks.Clock;
+import barnabas.sql.topic.Gap;
 import barnabas.sql.topic.RestoredTopics;
 import barnabas.sql.topic.TimestampMerge;
 import barnabas.sql.topic.TopicTailer;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.topic.Upstream;
+import barnabas.sql.type.SqlRefusal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,6 +42,7 @@ final class TopicQueryReader implements QueryReader {
   private final Clock stoppedClock = Clock.stopped();
   private final List<Problem> unreported = new ArrayList<>();
   private final Watermark watermark;
+  private final List<Flow.Input> inputs;
   private long stepBytes;
   private boolean catchingUp;
 
@@ -59,6 +62,7 @@ final class TopicQueryReader implements QueryReader {
       Watermark watermark,
       Predicate<TopicPartition> mine,
       List<String> positions) {
+    this.inputs = inputs;
     this.clocks = clocks;
     this.watermark = watermark;
     Map<TopicPartition, Position> known = new HashMap<>();
@@ -157,6 +161,10 @@ final class TopicQueryReader implements QueryReader {
 
   @Override
   public List<String> positions() {
+    if (inputs.stream().anyMatch(each -> each.records().source().isTableOfChanges())) {
+      // After a checkpoint beyond a gap, the query would go on.
+      tailer.takeMissed().forEach(this::report);
+    }
     Map<TopicPartition, Long> shared = new HashMap<>(tailer.tableOffsets());
     shared.keySet().retainAll(tailer.ends().keySet());
     return offsets().entrySet().stream()
@@ -251,19 +259,25 @@ final class TopicQueryReader implements QueryReader {
     return new Problem(Problem.Kind.DROPPED, partition, offset, reason);
   }
 
+  /// A table of changes can't go on, since the gap may have had deletes or a TRUNCATE.
+  private void report(TopicPartition partition, Gap gap) {
+    String reason =
+        gap.end() - gap.start() + " offsets from here on were deleted before the query read them.";
+    Problem problem = dropped(partition, gap.start(), reason);
+    if (inputs.stream()
+        .anyMatch(
+            each ->
+                each.topic().equals(partition.topic())
+                    && each.records().source().isTableOfChanges())) {
+      throw SqlRefusal.invalid(
+          problem + " Its rows would differ from the database's. DROP it, and create it again.");
+    }
+    unreported.add(problem);
+  }
+
   /// @return whether it has advanced since the last one, even if only past transaction markers
   private boolean tick() {
-    tailer
-        .takeMissed()
-        .forEach(
-            (partition, gap) ->
-                unreported.add(
-                    dropped(
-                        partition,
-                        gap.start(),
-                        gap.end()
-                            - gap.start()
-                            + " offsets from here on were deleted before the query read them.")));
+    tailer.takeMissed().forEach(this::report);
     List<Watermark.Partition> partitions = new ArrayList<>();
     for (Map.Entry<TopicPartition, Long> end : tailer.ends().entrySet()) {
       Clock clock = clocks.of(end.getKey());

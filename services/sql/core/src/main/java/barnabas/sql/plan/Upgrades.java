@@ -122,6 +122,8 @@ public final class Upgrades {
         keepsRows && hasFallibleParts(select) && select.language() == Language.V1,
         keepsRows && differsInV4(select) && select.language().isAtLeast(Language.V4),
         differsInV5(select) && select.language().isAtLeast(Language.V5),
+        // Version 6 has groups for NULL, and other states of its aggregates.
+        Grouping.isIn(select) && select.language().isAtLeast(Language.V6),
         Optional.ofNullable(select.window()),
         // Rows that only the old one gave would never get their tombstones.
         Optional.ofNullable(select.having()),

@@ -74,6 +74,24 @@ public record TopicConfigs(Topics topics) {
     }
   }
 
+  /// Whether compaction may remove a replaced row that a join still needs.
+  public boolean losesVersions(String name) {
+    try (Admin admin = topics.cluster().admin()) {
+      Map<String, @Nullable String> configs = Topics.await(admin.topicConfigs(name));
+      return String.valueOf(configs.get("cleanup.policy")).contains("compact")
+          && Long.parseLong(String.valueOf(configs.get(MIN_LAG))) < HISTORY_MS;
+    }
+  }
+
+  /// As [#keepVersions], for a topic that a join needs.
+  ///
+  /// @throws SqlRefusal if the broker refuses the config
+  public void setMinLag(String name) {
+    try (Admin admin = topics.cluster().admin()) {
+      set(admin, name, MIN_LAG, Long.toString(HISTORY_MS));
+    }
+  }
+
   /// @param own whether the topic's own value is wanted, or else the one that it would inherit
   private static @Nullable String minIsr(DescribeConfigsResult described, boolean own) {
     return described.configs().stream()

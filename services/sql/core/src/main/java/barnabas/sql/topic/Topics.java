@@ -33,6 +33,7 @@ public final class Topics implements AutoCloseable {
 
   private static final int LANGUAGE_4_LEVEL = 6;
   private static final int LANGUAGE_5_LEVEL = 7;
+  private static final int LANGUAGE_6_LEVEL = 8;
 
   private final Cluster cluster;
   private final Registry registry;
@@ -220,7 +221,7 @@ public final class Topics implements AutoCloseable {
             .max()
             .orElse(0);
     if (level >= LANGUAGE_5_LEVEL) {
-      return Language.V5;
+      return level >= LANGUAGE_6_LEVEL ? Language.V6 : Language.V5;
     }
     return level >= LANGUAGE_4_LEVEL
         ? Language.V4

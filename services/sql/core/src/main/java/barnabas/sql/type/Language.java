@@ -12,9 +12,12 @@ public enum Language {
   /// Partitions windowed results by their key alone, and has ksqlDB's columns in all joins.
   V4("/* language 4 */ "),
   /// Reads times and numbers in literals as a CAST does.
-  V5("/* language 5 */ ");
+  V5("/* language 5 */ "),
+  /// Treats NULL in groups and aggregates as standard SQL does, and loses or changes no value
+  /// silently.
+  V6("/* language 6 */ ");
 
-  public static final Language NEWEST = V5;
+  public static final Language NEWEST = V6;
 
   private static final String PREFIX_START = "/* language ";
 

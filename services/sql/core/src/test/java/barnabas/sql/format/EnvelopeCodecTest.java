@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.sql.type.Field;
+import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
 import barnabas.sql.type.SqlType.Simple;
@@ -19,7 +20,7 @@ class EnvelopeCodecTest {
       "{'type':'bytes','name':'org.apache.kafka.connect.data.Decimal','parameters':{'scale':'2'}";
   private static final List<Field> PRICE = List.of(new Field("P", new SqlType.Decimal(5, 2)));
 
-  private final Codec keys = new EnvelopeCodec(PRICE, false, true);
+  private final Codec keys = new EnvelopeCodec(PRICE, false, true, Language.NEWEST);
 
   @Test
   void aSingleKeyIsBareOrAFieldInAnyLayout() {
@@ -40,7 +41,8 @@ class EnvelopeCodecTest {
 
   @Test
   void theBytesOfAKeyStayAsTheyAre() {
-    var codec = new EnvelopeCodec(List.of(new Field("ID", Simple.INTEGER)), false, true);
+    var codec =
+        new EnvelopeCodec(List.of(new Field("ID", Simple.INTEGER)), false, true, Language.NEWEST);
 
     assertThat(codec.write(new Object[] {1}))
         .isEqualTo(
@@ -70,7 +72,7 @@ class EnvelopeCodecTest {
             + ",'field':'p'},{'type':'map','keys':{'type':'int8'},"
             + "'values':{'type':'int32','name':'org.apache.kafka.connect.data.Date'},'field':'m'}]},"
             + "'payload':{'p':'BBo=','m':[[1,2],[3,null]]}}";
-    var used = new EnvelopeCodec(columns, true, false);
+    var used = new EnvelopeCodec(columns, true, false, Language.NEWEST);
     assertThat(outcome(used, record)).isEqualTo("[10.50, {1=1970-01-03, 3=null}]");
     var random = new Random(1);
 
@@ -81,7 +83,7 @@ class EnvelopeCodecTest {
               + List.of("", "[]", "{}", "1", "'", ",", "}", "]", "null").get(random.nextInt(9))
               + record.substring(Math.min(record.length(), at + random.nextInt(7)));
       assertThat(outcome(used, damaged))
-          .isEqualTo(outcome(new EnvelopeCodec(columns, true, false), damaged));
+          .isEqualTo(outcome(new EnvelopeCodec(columns, true, false, Language.NEWEST), damaged));
     }
   }
 

@@ -3,6 +3,7 @@ package barnabas.sql.function;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.sql.type.Language;
 import barnabas.sql.type.Packed;
 import barnabas.sql.type.Values;
 import java.util.ArrayList;
@@ -86,7 +87,9 @@ class AggregatesTest {
 
   @Test
   void aNaNInAStateWithoutExactSumsStaysUntilTheGroupIsEmpty() {
-    var deviation = (Aggregate.Reversible) bind("STDDEV_SAMP", 1.0);
+    var deviation =
+        (Aggregate.Reversible)
+            Functions.aggregate("STDDEV_SAMP", Literals.arguments(1.0), Language.V5);
     double nan = Double.NaN;
     Object state = List.of(3.0, nan, nan, nan, nan, nan);
 
@@ -108,7 +111,7 @@ class AggregatesTest {
 
     assertThat((Long) distinct.result(merged)).isBetween(98_000L, 102_000L);
     assertThat(distinct.result(fold(distinct, many, 0, 2_047))).isEqualTo(2_047L);
-    assertThat(list.result(fold(list, many, 0, 1_100))).isEqualTo(many.subList(0, 1_000));
+    assertThat((List<?>) fold(list, many, 0, 1_100)).hasSize(1_001);
     assertThatThrownBy(() -> bind("TOPK", 1, 1_001)).hasMessageContaining("from 1 to 1000");
   }
 
@@ -182,6 +185,6 @@ class AggregatesTest {
   }
 
   private static Aggregate bind(String name, @Nullable Object... values) {
-    return Functions.aggregate(name, Literals.arguments(values));
+    return Functions.aggregate(name, Literals.arguments(values), Language.NEWEST);
   }
 }

@@ -46,7 +46,7 @@ class LanguageTest {
   @Test
   void aStatementWithoutAVersionHasTheFirstAndOneOfALaterReleaseIsRefused() {
     assertThat(Sources.parse(RIDES).language()).isEqualTo(Language.V1);
-    assertThatThrownBy(() -> Sources.parse("/* language 6 */ " + RIDES))
+    assertThatThrownBy(() -> Sources.parse("/* language 7 */ " + RIDES))
         .hasMessageContaining("later release");
   }
 
@@ -268,7 +268,7 @@ class LanguageTest {
 
     assertThat(replace(fallible, fallible).language()).isEqualTo(Language.V1);
     assertThat(replace(query.formatted("n"), query.formatted("n")).language())
-        .isEqualTo(Language.NEWEST);
+        .isEqualTo(Language.V5);
   }
 
   @Test

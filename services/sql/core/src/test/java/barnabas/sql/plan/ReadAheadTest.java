@@ -86,7 +86,7 @@ class ReadAheadTest {
             throw new CancellationException();
           }
         };
-    var failing = new Flow.Input(input.records(), step, false, false, new int[0]);
+    var failing = new Flow.Input(input.records(), step, false, false, new int[0], false);
     var ahead = new ReadAhead(List.of(input), () -> List.of(failing));
     List<Received> records = new ArrayList<>();
     while (records.size() < 10) {

@@ -97,7 +97,7 @@ class SameAsStreamsTest {
   @Test
   void aTablesAggregateGivesTheSameChanges() {
     new Pair(
-            "CREATE TABLE o AS SELECT f, SUM(n) AS total FROM t GROUP BY f",
+            "CREATE TABLE o AS SELECT f, COALESCE(SUM(n), 0) AS total FROM t GROUP BY f",
             in ->
                 table(in, "t")
                     .groupBy((_, n) -> KeyValue.pair(foreign(n), n))

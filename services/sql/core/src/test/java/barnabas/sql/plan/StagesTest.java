@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.sql.expression.RawTextCodec;
+import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,7 +169,8 @@ class StagesTest {
 
   @Test
   void aFailedExpressionAndANullGroupAreToldWithTheirOffsets() {
-    var engine = new MemoryEngine("SELECT k, SUM(2 / (n - 1)) FROM s GROUP BY k");
+    var engine =
+        new MemoryEngine(Script.job("SELECT k, SUM(2 / (n - 1)) FROM s GROUP BY k", Language.V5));
 
     engine.send("s", "a", TWO, 0).send("s", "a", ONE, 1).send("s", null, TWO, 2);
 

@@ -78,7 +78,13 @@ record StoredCheckpoint(Job job, int steps, List<String> state) {
                 "CREATE STREAM o AS SELECT * FROM s FULL JOIN"
                     + WITHIN.formatted("")
                     + " FULL JOIN s z WITHIN 20 MILLISECONDS ON s.k = z.k",
-                Language.V4));
+                Language.V4),
+            paragraph(
+                20,
+                "CREATE TABLE o WITH (KEY_FORMAT='JSON') AS SELECT NULLIF(n % 2, 0) AS odd, "
+                    + REVERSIBLE
+                    + " FROM t GROUP BY NULLIF(n % 2, 0)",
+                Language.V6));
     Path file = Path.of(arguments[0]);
     List<String> fresh = new ArrayList<>(paragraphs);
     try (Stream<Path> others = Files.list(file.toAbsolutePath().getParent())) {

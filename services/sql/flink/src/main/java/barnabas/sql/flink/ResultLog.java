@@ -62,9 +62,12 @@ final class ResultLog {
     return writer;
   }
 
-  /// Adds a result. A record that is too large for its topic is replaced by a problem.
+  /// Adds a result. A record that is too large for its topic is replaced by a problem, if refused
+  /// records are dropped.
   void add(byte[] result, Topics topics) throws IOException, InterruptedException {
-    if (result.length >= MEASURED_BYTES_MIN && Result.of(result) instanceof Result.Write write) {
+    if (topics.dropsRefused()
+        && result.length >= MEASURED_BYTES_MIN
+        && Result.of(result) instanceof Result.Write write) {
       int bytes = RejectedRecord.bytes(write.record());
       int bytesMax = topics.recordBytesMax(write.record().topic());
       if (bytes > bytesMax) {
@@ -184,6 +187,10 @@ final class ResultLog {
         marker = next;
         done += count;
         step = Math.min(results.size(), 2 * step);
+      } else if (records.size() == 1 && !topics.dropsRefused()) {
+        throw new IllegalStateException(
+            "a result can't be written, since %s. The query continues once the topic accepts it"
+                .formatted(dropped(records.getFirst(), refusal.reason()).reason()));
       } else if (records.size() == 1) {
         rejections.removeIf(RejectedRecord::isAlone);
         rejections.add(new RejectedRecord(records.getFirst(), refusal));
@@ -207,7 +214,7 @@ final class ResultLog {
     return result;
   }
 
-  private static Result dropped(ProducerRecord record, String why) {
+  private static Result.Problem dropped(ProducerRecord record, String why) {
     String key = record.key() == null ? "" : " (key " + shown(record.key()) + ")";
     String reason = "topic " + record.topic() + " rejects it: " + why + key;
     return new Result.Problem(Result.Problem.Kind.DROPPED, "", -1, -1, reason);
@@ -232,6 +239,10 @@ final class ResultLog {
 
     /// The last marker, by the slow way that does not expire.
     Marker search() throws InterruptedException;
+
+    /// Whether a record that its topic refuses is dropped, as before language version 6. Otherwise
+    /// the write fails.
+    boolean dropsRefused();
 
     /// A record above this is sure to be refused.
     int recordBytesMax(String topic) throws InterruptedException;

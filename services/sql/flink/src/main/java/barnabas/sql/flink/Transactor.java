@@ -14,6 +14,7 @@ import barnabas.client.Topology;
 import barnabas.sql.engine.QueryCounters;
 import barnabas.sql.expression.Source;
 import barnabas.sql.plan.Jobs;
+import barnabas.sql.type.Language;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Refusal;
 import java.nio.ByteBuffer;
@@ -59,6 +60,7 @@ final class Transactor implements ResultLog.Topics, AutoCloseable {
   private final String countersKey;
   private final Producer producer;
   private final boolean compresses;
+  private final boolean dropsRefused;
   private final Source sink;
 
   /// Each topic's size limit. Refreshed periodically, since an operator may change it.
@@ -69,6 +71,7 @@ final class Transactor implements ResultLog.Topics, AutoCloseable {
   private boolean lacksTopic;
 
   Transactor(Recipe recipe, String writer) {
+    dropsRefused = !Language.of(recipe.job().statements().getLast()).isAtLeast(Language.V6);
     Map<String, String> client = recipe.client();
     clients = Clients.open(client);
     id = Recipe.writerId(recipe.job().id(), writer);
@@ -110,6 +113,11 @@ final class Transactor implements ResultLog.Topics, AutoCloseable {
   public Marker search() throws InterruptedException {
     Marker last = search("read_uncommitted");
     return last.count() == 0 ? last : search("read_committed");
+  }
+
+  @Override
+  public boolean dropsRefused() {
+    return dropsRefused;
   }
 
   @Override

@@ -189,6 +189,20 @@ class ResultLogTest {
     assertThat(folder).isEmptyDirectory();
   }
 
+  @Test
+  void aRefusedRecordFailsANewQueryUntilItsTopicAcceptsIt() throws Exception {
+    brokers.dropsRefused = false;
+    String large = "x".repeat(3 * Spool.BATCH_BYTES);
+    byte[] state = checkpoint(1, "a", "bad", large);
+    assertThatThrownBy(() -> log.writeUpTo(1, brokers))
+        .hasMessageContaining("topic out rejects it");
+
+    brokers.refuses = false;
+    restart(1, state);
+
+    assertThat(brokers.values).containsExactly("a", "bad", large);
+  }
+
   private byte[] checkpoint(long id, String... values) throws Exception {
     for (String value : values) {
       log.add(
@@ -209,9 +223,11 @@ class ResultLogTest {
 
   /// A topic in memory, which refuses values that begin with `bad`.
   private static final class Brokers implements ResultLog.Topics {
+    boolean dropsRefused = true;
     final List<String> values = new ArrayList<>();
     Marker marker = Marker.NONE;
     boolean expired;
+    boolean refuses = true;
     int transactions;
 
     @Override
@@ -225,6 +241,11 @@ class ResultLogTest {
     }
 
     @Override
+    public boolean dropsRefused() {
+      return dropsRefused;
+    }
+
+    @Override
     public int recordBytesMax(String topic) {
       return 2 * Spool.BATCH_BYTES;
     }
@@ -233,7 +254,7 @@ class ResultLogTest {
     public Refusal commit(List<ProducerRecord> records, Marker next) {
       List<String> texts =
           records.stream().map(each -> UTF_8.decode(each.value().duplicate()).toString()).toList();
-      if (texts.stream().anyMatch(text -> text.startsWith("bad"))) {
+      if (refuses && texts.stream().anyMatch(text -> text.startsWith("bad"))) {
         return new Refusal(ErrorCode.INVALID_TIMESTAMP, "no");
       }
       values.addAll(texts);

@@ -92,38 +92,65 @@ final class CatalogueParser {
   }
 
   private List<From> from() {
-    List<From> from = new ArrayList<>(List.of(source(false, false)));
+    List<From> from = new ArrayList<>(sources(false, false));
     while (true) {
       if (in.take(",") || in.take("cross", "join")) {
-        from.add(source(false, false));
+        from.addAll(sources(false, false));
       } else if (in.take("join") || in.take("inner", "join")) {
-        from.add(source(false, true));
+        from.addAll(sources(false, true));
       } else if (in.take("left", "join") || in.take("left", "outer", "join")) {
-        from.add(source(true, true));
+        from.addAll(sources(true, true));
       } else {
         return from;
       }
     }
   }
 
-  private From source(boolean outer, boolean joined) {
-    Term.Origin origin;
-    String name = "";
-    if (in.peek().is("(")) {
-      origin = new Term.Subquery(new CatalogueParser(in.bracketed(), terms.depth() + 1).query());
-    } else {
-      String schema = "";
-      name = in.name();
-      if (in.take(".")) {
-        schema = name.equals("pg_catalog") ? "" : name + ".";
-        name = in.name();
-      }
-      origin =
-          in.peek().is("(")
-              ? new Term.Generated(new Term.Call(name, terms.list(in.bracketed())), name)
-              : new Term.Table(schema + name);
+  /// One source, or those of a join in parentheses.
+  private List<From> sources(boolean outer, boolean joined) {
+    if (!in.peek().is("(")) {
+      return List.of(source(table(), outer, joined));
     }
-    String alias = alias(name);
+    var inner = new CatalogueParser(in.bracketed(), terms.depth() + 1);
+    if (inner.in.peek().is("select")) {
+      return List.of(source(new Named(new Term.Subquery(inner.query()), ""), outer, joined));
+    }
+    List<From> from = inner.from();
+    inner.in.expectEnd();
+    if (joined) {
+      // The condition needs all sources, so it joins that of the last one.
+      From last = from.removeLast();
+      if (outer || last.outer()) {
+        throw PostgresError.notInCatalogue("a LEFT JOIN of or within parentheses after JOIN");
+      }
+      in.expect("on");
+      from.add(
+          new From(
+              last.origin(),
+              last.alias(),
+              false,
+              new Term.Call("and", List.of(last.on(), terms.term()))));
+    }
+    return from;
+  }
+
+  private Named table() {
+    String schema = "";
+    String name = in.name();
+    if (in.take(".")) {
+      schema = name.equals("pg_catalog") ? "" : name + ".";
+      name = in.name();
+    }
+    return new Named(
+        in.peek().is("(")
+            ? new Term.Generated(new Term.Call(name, terms.list(in.bracketed())), name)
+            : new Term.Table(schema + name),
+        name);
+  }
+
+  private From source(Named named, boolean outer, boolean joined) {
+    Term.Origin origin = named.origin;
+    String alias = alias(named.name);
     if (origin instanceof Term.Generated function) {
       origin = new Term.Generated(function.call(), columnAlias(alias));
     }
@@ -158,4 +185,7 @@ final class CatalogueParser {
       default -> "?column?";
     };
   }
+
+  /// @param name the alias that it has unless the query gives another
+  private record Named(Term.Origin origin, String name) {}
 }

@@ -73,6 +73,17 @@ record Heartbeat(SqlService service, Pipe broker) {
           "'./barnabas sql \"EXPLAIN %s\"' shows the query. Remove the cause, or TERMINATE it."
               .formatted(id),
           "-1");
+    } else if (service.isSkipping(id)) {
+      broker.send(
+          Kind.HEALTH,
+          ProblemKind.QUERY_SKIPPING.word(),
+          id,
+          "The SQL query %s can't use most of its latest records: %d were unreadable, %d dropped, and %d had a failed expression"
+              .formatted(id, counters.unreadable(), counters.dropped(), counters.failed()),
+          counters.latest().isEmpty() ? "" : counters.latest().getLast().toString(),
+          "'./barnabas sql \"EXPLAIN %s\"' shows the last reasons. Correct the records, or the query and its sources."
+              .formatted(id),
+          "-1");
     }
     sample(counters.rows(), "sql_query_rows", "query", id);
     sample(counters.unreadable(), "sql_query_problems", "query", id, "kind", "unreadable");

@@ -14,7 +14,8 @@ public interface Caller {
     READ,
     WRITE,
     CREATE,
-    DELETE
+    DELETE,
+    ALTER_CONFIGS
   }
 
   /// Such as `User:alice`.

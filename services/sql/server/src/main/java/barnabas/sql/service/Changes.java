@@ -260,12 +260,23 @@ record Changes(
     return store(
         command,
         paused ? "Query paused." : "Query resumed.",
-        queries.stream()
-            .map(
-                each ->
-                    new QueryEntry(each.job(), each.parsed(), paused, each.owner(), each.host()))
-            .toList(),
+        queries.stream().map(each -> paused ? paused(each) : resumed(each)).toList(),
         List.of());
+  }
+
+  private static QueryEntry paused(QueryEntry query) {
+    return new QueryEntry(query.job(), query.parsed(), true, query.owner(), query.host());
+  }
+
+  /// A query that was created without authentication gets the caller as its owner.
+  private QueryEntry resumed(QueryEntry query) {
+    Caller caller = session.caller();
+    if (!query.owner().equals(Caller.ANONYMOUS) || caller.host().isEmpty()) {
+      return new QueryEntry(query.job(), query.parsed(), false, query.owner(), query.host());
+    }
+    query.parsed().sources().forEach(each -> caller.require(Permission.READ, each.topic()));
+    caller.require(Permission.WRITE, query.sink().topic());
+    return new QueryEntry(query.job(), query.parsed(), false, caller.principal(), caller.host());
   }
 
   private Answer.Done declare(
@@ -284,7 +295,8 @@ record Changes(
     requireSpace(List.of(entry(source, before)));
     subjects().requireOneofsDeclared(source, before == null ? null : before.source());
     Supplier<Source> registration = subjects().plan(source, Subjects.Use.DECLARATION);
-    new SourceTopics(topics, session.caller()).prepare(source, create.properties(), null, -1);
+    new SourceTopics(topics, session.caller())
+        .prepare(source, create.properties(), null, -1, false);
     var _ = registration.get();
     return store(command, word(source) + " created", List.of(entry(source, before)), List.of())
         .with(checked.warnings());
@@ -323,7 +335,9 @@ record Changes(
             sink,
             create.properties(),
             topics.require(sources.getFirst().topic()),
-            select.window() == null ? -1 : select.window().retentionMs());
+            select.window() == null ? -1 : select.window().retentionMs(),
+            Stream.concat(Stream.of(sink), sources.stream())
+                .anyMatch(each -> each.timestamp() != null));
     query = withSink(query, registration.get());
     return storeQuery(command, query, List.of(entry(sink, before), query)).with(checked.warnings());
   }
@@ -363,13 +377,28 @@ record Changes(
               + sink.topic()
               + "' that it writes to, in an endless loop. Give it another KAFKA_TOPIC.");
     }
+    String deadLetters = SourceTopics.deadLettersOf(sink);
+    List<Source> read =
+        sources.stream()
+            .map(
+                each ->
+                    !checked.language().isAtLeast(Language.V6)
+                            || each.deadLetters() != null
+                            || each.topic().equals(deadLetters)
+                        ? each
+                        : each.withDeadLetters(deadLetters))
+            .toList();
+    var sourceTopics = new SourceTopics(topics, session.caller());
+    if (!read.equals(sources)) {
+      sourceTopics.requireDeadLetters(deadLetters);
+    }
     var graph = new QueryGraph(catalog);
     List<String> statements =
         Jobs.statements(
             text,
             checked.language(),
             catalog.types(),
-            Stream.concat(sources.stream(), Stream.of(sink)).toList());
+            Stream.concat(read.stream(), Stream.of(sink)).toList());
     catalog.createCounters();
     Job job =
         replaced != null
@@ -394,6 +423,7 @@ record Changes(
     if (parallel) {
       graph.requireOrder(entry, topics);
     }
+    entry.parsed().versionedTables().forEach(sourceTopics::keepVersions);
     return entry;
   }
 
@@ -453,6 +483,11 @@ record Changes(
   /// @param put the query, and its sink if it creates one
   private Answer.Done storeQuery(String command, QueryEntry query, List<Catalog.Entry> put) {
     String id = query.job().id();
+    String deadLetters = SourceTopics.deadLettersOf(query.sink());
+    if (query.parsed().sources().stream()
+        .anyMatch(each -> deadLetters.equals(each.deadLetters()))) {
+      new SourceTopics(topics, session.caller()).createDeadLetters(deadLetters);
+    }
     List<Catalog.Entry> all = new ArrayList<>(put);
     if (catalog.query(id) == null) {
       new QueryOffsets(topics).announce(query);

@@ -334,9 +334,11 @@ final class PersistentQueries implements AutoCloseable {
                         query.owner(),
                         it.getValue(),
                         it.getKey(),
-                        query.host().isEmpty()
-                            ? "The query was created without this check, and keeps running."
-                            : "The query continues when that is granted."))
+                        query.owner().equals(Caller.ANONYMOUS)
+                            ? "The query continues when a user with its permissions runs RESUME."
+                            : query.host().isEmpty()
+                                ? "The query was created without this check, and keeps running."
+                                : "The query continues when that is granted."))
         .orElse("");
   }
 
@@ -348,7 +350,8 @@ final class PersistentQueries implements AutoCloseable {
   }
 
   private boolean isDenied(QueryEntry query) {
-    return !query.host().isEmpty() && denials.containsKey(query.job().id());
+    return (!query.host().isEmpty() || query.owner().equals(Caller.ANONYMOUS))
+        && denials.containsKey(query.job().id());
   }
 
   private void startMissing() {
@@ -370,7 +373,7 @@ final class PersistentQueries implements AutoCloseable {
     }
   }
 
-  private QueryCounters counters(String id) {
+  QueryCounters counters(String id) {
     QueryCounters sum = QueryCounters.NONE;
     for (Iterator<byte[]> each = counterView().scan((id + "/").getBytes(UTF_8)); each.hasNext(); ) {
       sum =

@@ -23,7 +23,8 @@ record QueryOffsets(Topics topics) {
     topics.commit(Job.group(query.job().id()), starts(query));
   }
 
-  private Map<TopicPartition, Long> starts(QueryEntry query) {
+  /// Where a query begins, or would if it were new.
+  Map<TopicPartition, Long> starts(QueryEntry query) {
     Map<TopicPartition, Long> offsets = new TreeMap<>();
     query
         .parsed()

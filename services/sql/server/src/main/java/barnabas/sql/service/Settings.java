@@ -173,16 +173,18 @@ public final class Settings {
   }
 
   /// Where a new query begins, fixed now so that it misses nothing while the engine starts. A
-  /// stream begins at its end unless `earliest` is set. A table begins at its start, unless a push
-  /// query of it alone has `latest`.
+  /// persistent query reads a stream from its start unless `latest` is set, and a push query from
+  /// its end unless `earliest` is set. A table begins at its start, unless a push query of it alone
+  /// has `latest`.
   static List<String> starts(
       Topics topics, List<Source> sources, Session session, boolean persistent) {
     String reset = reset(session);
     boolean tablesToo = reset.equals("latest") && !persistent && sources.size() == 1;
+    boolean streams = persistent ? reset.equals("latest") : !reset.equals("earliest");
     List<String> starts = new ArrayList<>();
     for (Source source : sources) {
       Topics.Topic topic = topics.require(source.topic());
-      if (source.table() ? tablesToo : !reset.equals("earliest")) {
+      if (source.table() ? tablesToo : streams) {
         Topics.await(topics.ends(topic.partitions()))
             .forEach(
                 (partition, end) ->

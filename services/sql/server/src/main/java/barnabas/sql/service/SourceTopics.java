@@ -6,11 +6,30 @@ import barnabas.sql.topic.TopicConfigs;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.SqlRefusal;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Checks and creates the topics that a CREATE statement names.
 record SourceTopics(Topics topics, Caller caller) {
+
+  /// A dead letter has headers beyond its record, which may have had the largest size of any topic.
+  private static final Map<String, String> DEAD_LETTER_CONFIGS =
+      Map.of(
+          "cleanup.policy",
+          "delete",
+          "retention.ms",
+          "-1",
+          "retention.bytes",
+          "-1",
+          "max.message.bytes",
+          Integer.toString(16 << 20));
+
+  /// The dead-letter topic of the queries that write a stream or table. The usual name begins like
+  /// their result's, so that an ACL for a prefix covers both.
+  static String deadLettersOf(Source sink) {
+    return Objects.requireNonNullElse(sink.deadLetters(), sink.topic() + ".dlq");
+  }
 
   /// The catalogue's topics and the broker's own are never written by a statement.
   static void requireWritable(Caller caller, Permission right, String topic) {
@@ -25,11 +44,13 @@ record SourceTopics(Topics topics, Caller caller) {
   /// @param like the topic whose partitions, replicas and retention a new topic inherits; null if
   ///   they must be specified
   /// @param windowRetentionMs -1 if there is none
+  /// @param hasOldTimes whether its records get the times of a TIMESTAMP column, of any age
   void prepare(
       Source source,
       Map<String, String> properties,
       Topics.@Nullable Topic like,
-      long windowRetentionMs) {
+      long windowRetentionMs,
+      boolean hasOldTimes) {
     int partitions = (int) number(properties, "PARTITIONS", Integer.MAX_VALUE);
     int replicas = (int) number(properties, "REPLICAS", Short.MAX_VALUE);
     String deadLetters = source.deadLetters();
@@ -53,7 +74,7 @@ record SourceTopics(Topics topics, Caller caller) {
                   source.topic(),
                   partitions < 0 && like != null ? like.replicas().size() : partitions,
                   replicas < 0 && like != null ? like.replicas().getFirst() : replicas,
-                  configs(source, properties, like, windowRetentionMs)));
+                  configs(source, properties, like, windowRetentionMs, hasOldTimes)));
       // A query's result has a record for each change, so a day of those could be very large.
       if (source.table() && like == null) {
         new TopicConfigs(topics).keepVersions(source.topic());
@@ -63,11 +84,48 @@ record SourceTopics(Topics topics, Caller caller) {
           "The topic '%s' exists with %d partitions, not %d. Leave PARTITIONS out."
               .formatted(source.topic(), topic.replicas().size(), partitions));
     }
-    if (deadLetters != null && topics.find(deadLetters) == null) {
-      caller.require(Permission.CREATE, deadLetters);
+    if (deadLetters != null) {
+      createDeadLetters(deadLetters);
+    }
+  }
+
+  /// Checks that the caller may write and create the dead-letter topic of a query.
+  void requireDeadLetters(String topic) {
+    try {
+      requireWritable(caller, Permission.WRITE, topic);
+      if (topics.find(topic) == null) {
+        caller.require(Permission.CREATE, topic);
+      }
+    } catch (SqlRefusal e) {
+      throw new SqlRefusal(
+          e.kind(),
+          "%s The query keeps the records that it can't use in '%s'. DEAD_LETTER_TOPIC in the WITH clause of its result names another topic."
+              .formatted(e.getMessage(), topic));
+    }
+  }
+
+  /// Does nothing if the topic exists.
+  void createDeadLetters(String topic) {
+    if (topics.find(topic) == null) {
+      caller.require(Permission.CREATE, topic);
       caller.audited(
-          "create topic " + deadLetters,
-          () -> topics.create(deadLetters, 1, -1, Map.of("cleanup.policy", "delete")));
+          "create topic " + topic, () -> topics.create(topic, 1, -1, DEAD_LETTER_CONFIGS));
+    }
+  }
+
+  /// Keeps compaction from removing the versions of a table that a join has yet to read.
+  void keepVersions(Source table) {
+    var configs = new TopicConfigs(topics);
+    if (configs.losesVersions(table.topic())) {
+      try {
+        caller.require(Permission.ALTER_CONFIGS, table.topic());
+        caller.audited("alter topic " + table.topic(), () -> configs.setMinLag(table.topic()));
+      } catch (SqlRefusal e) {
+        throw new SqlRefusal(
+            e.kind(),
+            "The join needs the earlier rows of %s, so the topic '%s' must have min.compaction.lag.ms=%d or more. %s"
+                .formatted(table.name(), table.topic(), TopicConfigs.HISTORY_MS, e.getMessage()));
+      }
     }
   }
 
@@ -85,7 +143,8 @@ record SourceTopics(Topics topics, Caller caller) {
       Source source,
       Map<String, String> properties,
       Topics.@Nullable Topic like,
-      long windowRetentionMs) {
+      long windowRetentionMs,
+      boolean hasOldTimes) {
     Map<String, String> configs = new TreeMap<>();
     String policy =
         !source.table() ? "delete" : source.window() == null ? "compact" : "compact,delete";
@@ -96,6 +155,8 @@ record SourceTopics(Topics topics, Caller caller) {
       configs.put("retention.ms", shorter ? Long.toString(windowRetentionMs) : given);
     } else if (windowRetentionMs >= 0) {
       configs.put("retention.ms", Long.toString(windowRetentionMs));
+    } else if (hasOldTimes && !policy.equals("compact")) {
+      configs.put("retention.ms", "-1");
     } else if (like != null && !policy.equals("compact")) {
       long inheritedMs = topics.retentionMs(like.name());
       long windowMs = source.window() == null ? 0 : source.window().sizeMs();

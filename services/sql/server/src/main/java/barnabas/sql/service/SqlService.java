@@ -56,6 +56,7 @@ public final class SqlService implements Sql, AutoCloseable {
   private final Throttle throttle;
   private final boolean parallel;
   private final PersistentQueries persistent;
+  private final SkippingQueries skipping;
   private final ClientQueries clients;
   private final ReentrantLock changing = new ReentrantLock();
   private final ScheduledExecutorService sweeper =
@@ -79,6 +80,7 @@ public final class SqlService implements Sql, AutoCloseable {
             Map.of("linger.ms", "0", "max.block.ms", "15000", "allow.auto.create.topics", "false"));
     views = new Views(topics, new TableFolders(tables, release));
     throttle = new Throttle(new Users(topics));
+    skipping = new SkippingQueries(topics);
     parallel = engine.isParallel();
     persistent = new PersistentQueries(topics, catalog, engine, producer, peers);
     clients =
@@ -108,6 +110,7 @@ public final class SqlService implements Sql, AutoCloseable {
     service.sweep();
     peers.join(service::catchUpSoon, service.persistent::statuses);
     service.checkOwners(owners);
+    service.skipping.noteEarlier(service.catalog.all(Catalog.QueryEntry.class));
     var _ =
         service.sweeper.scheduleWithFixedDelay(
             () -> service.checkOwners(owners), 5, 5, TimeUnit.SECONDS);
@@ -123,6 +126,11 @@ public final class SqlService implements Sql, AutoCloseable {
 
   public List<Answer.QueryInfo> persistentQueries() {
     return catalog.all(Catalog.QueryEntry.class).stream().map(persistent::facts).toList();
+  }
+
+  /// Whether most of a persistent query's latest records have had a problem.
+  public boolean isSkipping(String queryId) {
+    return skipping.contains(queryId);
   }
 
   /// Whether this server runs the persistent queries.
@@ -261,6 +269,19 @@ public final class SqlService implements Sql, AutoCloseable {
     topics.close();
   }
 
+  private void checkSkipping() {
+    try {
+      List<Catalog.QueryEntry> queries = catalog.all(Catalog.QueryEntry.class);
+      if (leads()) {
+        skipping.check(queries, persistent::counters);
+      } else {
+        skipping.noteEarlier(queries);
+      }
+    } catch (SqlRefusal e) {
+      LOG.warn("cannot check whether queries skip their records: {}", e.getMessage());
+    }
+  }
+
   /// Releases idle views, and checks whether statements can be executed.
   void tidy() {
     sweep();
@@ -274,6 +295,7 @@ public final class SqlService implements Sql, AutoCloseable {
           .renewOffsets()
           .completeOnTimeout(false, ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
           .join();
+      checkSkipping();
     } catch (SqlRefusal e) {
       problem = String.valueOf(e.getMessage());
     }

@@ -209,7 +209,9 @@ record Subjects(Registry registry, Caller caller) implements RegisteredColumns {
       return () -> format;
     }
     String subject = subject(source.topic(), key);
-    var codec = new SchemaCodec(format, columns, subject, () -> registry, Conversion.ROUNDED);
+    var codec =
+        new SchemaCodec(
+            format, columns, subject, () -> registry, Conversion.ROUNDED, source.language());
     if (!format.usesRegistry()) {
       var _ = codec.generate(null);
       return () -> format;

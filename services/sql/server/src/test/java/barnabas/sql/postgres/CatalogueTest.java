@@ -202,6 +202,19 @@ final class CatalogueTest {
         .isInstanceOf(Command.Dialect.class);
   }
 
+  @Test
+  void aJoinMayBeInParentheses() {
+    String classes =
+        "(pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace AND relname = 'orders')";
+
+    assertThat(rows("SELECT relname FROM " + classes)).containsExactly("[orders]");
+    assertThat(
+            rows("SELECT attname FROM (" + classes + " JOIN pg_attribute a ON attrelid = c.oid)"))
+        .containsExactly("[id]", "[worth]");
+    assertThat(rows("SELECT attname FROM pg_attribute a JOIN " + classes + " ON attrelid = c.oid"))
+        .containsExactly("[id]", "[worth]");
+  }
+
   private List<String> rows(String query) {
     List<String> all = new ArrayList<>();
     try (Rows rows = Objects.requireNonNull(queries.open(Command.of(query)))) {

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
+import barnabas.client.TopicPartition;
+import barnabas.sql.format.Registry;
 import barnabas.sql.plan.Jobs;
 import barnabas.testkit.Barnabas;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -142,6 +145,25 @@ class ChangeDataTest {
                 .replace('\'', '"')));
     assertThatThrownBy(() -> sql.run("CREATE TABLE o" + ORDERS))
         .hasMessageContaining("CONNECT_JSON");
+  }
+
+  @Test
+  void noCheckpointPassesChangesThatWereDeletedBeforeTheirTableReadThem() throws IOException {
+    write("orders", 0, 3);
+    sql.run("CREATE TABLE o" + ORDERS);
+    sql.run("CREATE TABLE copy WITH (FORMAT='JSON') AS SELECT * FROM o");
+
+    try (var flow = Jobs.plan(sql.job(), sql.cluster(), Registry.NONE);
+        var admin = sql.cluster().admin();
+        var first = flow.intake(0, 1, List.of())) {
+      List<String> positions = first.positions();
+      admin.deleteRecords(Map.of(new TopicPartition("orders", 0), 1L)).join();
+
+      try (var resumed = flow.intake(0, 1, positions)) {
+        assertThatThrownBy(resumed::positions)
+            .hasMessageContaining("would differ from the database");
+      }
+    }
   }
 
   private void write(String topic, int from, int to) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.application.Producer;
 import barnabas.client.ProducerRecord;
+import barnabas.client.TopicPartition;
 import barnabas.schemas.client.RegistryClient;
 import barnabas.schemas.format.SchemaId;
 import barnabas.schemas.format.SchemaType;
@@ -94,11 +95,7 @@ class ChangeValuesTest {
           string IsoTime | '10:00:00.123456Z' | 10:00:00.123
           string IsoTimestamp | '+292278994-08-16T23:00:00Z' | +292278994-08-16T23:00:00Z
           string ZonedTimestamp | '-0043-03-15T10:00:00.000000Z' | -0043-03-15T10:00:00Z
-          int64 MicroTime | 86400000000 | null
-          int32 Time | -1 | null
-          time | 86400000 | null
           numeric | {'scale':-50,'value':'AQ=='} | 100000000000000000000000000000000000000000000000000.000000000000000000
-          numeric | {'scale':-90,'value':'AQ=='} | null
           """)
   void anUnusualValueKeepsItsRow(String type, String value, String read) {
     write(record(field("k", "int32"), "'k':1"), change(field("v", type), "'v':" + value));
@@ -106,6 +103,29 @@ class ChangeValuesTest {
     sql.run("CREATE TABLE inferred" + WITH);
 
     assertThat(sql.results("SELECT v FROM inferred")).containsExactly("[" + read + "]");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          int64 MicroTime | 86400000000
+          int32 Time | -1
+          time | 86400000
+          numeric | {'scale':-90,'value':'AQ=='}
+          numeric | {'scale':19,'value':'AQ=='}
+          """)
+  void aValueThatItsInferredColumnLacksIsUnreadable(String type, String value) {
+    write(record(field("k", "int32"), "'k':1"), change(field("v", type), "'v':" + value));
+
+    sql.run("CREATE TABLE inferred" + WITH);
+
+    assertThat(sql.results("SELECT v FROM inferred"))
+        .singleElement()
+        .asString()
+        .startsWith("unreadable");
   }
 
   @Test
@@ -134,7 +154,7 @@ class ChangeValuesTest {
 
   @Test
   void unusualValuesWithoutASchemaKeepTheirRow() {
-    write("{'k':1}", "{'op':'c','after':{'a':'infinity','b':['NAN',1.5],'c':86400000,'d':20513}}");
+    write("{'k':1}", "{'op':'c','after':{'a':'infinity','b':[null,1.5],'c':null,'d':20513}}");
 
     sql.run(
         "CREATE TABLE t (k INT PRIMARY KEY, a TIMESTAMP, b ARRAY<DECIMAL(3, 1)>, c TIME, d DATE)"
@@ -152,7 +172,7 @@ class ChangeValuesTest {
   }
 
   @Test
-  void theKeyIsInferredAlsoAfterATruncate() {
+  void aTruncateStopsATableUntilItsRecordsAreDeleted() {
     String change = change(field("v", "int32"), "'v':2");
     write(record(field("k", "int32"), "'k':1"), change);
     try (Producer producer = sql.cluster().producer()) {
@@ -162,7 +182,14 @@ class ChangeValuesTest {
 
     sql.run("CREATE TABLE inferred" + WITH);
 
-    assertThat(sql.results("SELECT v FROM inferred WHERE k = 1")).contains("[2]");
+    assertThatThrownBy(() -> sql.results("SELECT v FROM inferred WHERE k = 1"))
+        .hasMessageContaining("truncated at offset 1");
+
+    write(record(field("k", "int32"), "'k':3"), change);
+    try (var admin = sql.cluster().admin()) {
+      admin.deleteRecords(Map.of(new TopicPartition("t", 0), 2L)).join();
+    }
+    assertThat(sql.results("SELECT k FROM inferred")).containsExactly("[3]");
   }
 
   @Test

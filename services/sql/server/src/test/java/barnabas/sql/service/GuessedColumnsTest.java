@@ -188,6 +188,16 @@ class GuessedColumnsTest {
     assertThat(sql.results("SELECT SUM(n), MAX(id) FROM t")).endsWith("[3, a]");
   }
 
+  @ParameterizedTest
+  @CsvSource({"LIMIT 1", "EMIT CHANGES LIMIT 1"})
+  void aQueryThatHasSeenOnlyASampleFailsAtARecordOfOtherTypes(String end) {
+    writeInTheMiddle(20_000, "{\"amount\":10.75}");
+    sql.run("SET 'auto.offset.reset'='earliest'");
+
+    assertThatThrownBy(() -> sql.results("SELECT amount FROM t WHERE amount > 10 " + end))
+        .hasMessageContainingAll("CREATE STREAM", "offset 20000");
+  }
+
   private void writeAmounts(String... amounts) {
     sql.write("t", "k", Stream.of(amounts).map(each -> "{\"amount\":" + each + "}").toList());
   }

@@ -63,6 +63,25 @@ class OwnerPermissionsTest {
     assertThat(engine.jobs).hasSize(2);
   }
 
+  @Test
+  void aQueryFromBeforeAuthenticationStopsUntilAPermittedUserResumesIt() {
+    OwnerPermissions secured = (owner, _, _, _) -> !owner.equals(Caller.ANONYMOUS);
+    var anonymous = new TestUser(Caller.ANONYMOUS);
+    sql.run(
+        "CREATE STREAM s (n INT) WITH (KAFKA_TOPIC='in', FORMAT='JSON', PARTITIONS=1)", anonymous);
+    sql.run("CREATE STREAM copy AS SELECT * FROM s", anonymous);
+
+    sql.service().checkOwners(secured);
+    assertThat(engine.jobs).isEmpty();
+    assertThat(query().error()).contains("RESUME");
+    var writer = new TestUser("User:bob", "10.0.0.7", (right, _) -> right != Permission.READ);
+    assertThatThrownBy(() -> sql.run("RESUME ALL", writer)).hasMessageContaining("READ");
+
+    sql.run("RESUME ALL", new TestUser("User:anna", "10.0.0.7", (_, _) -> true));
+    sql.service().checkOwners(secured);
+    assertThat(engine.jobs).hasSize(1);
+  }
+
   private static Session member(String groupTopic) {
     return new Session(new TestUser("User:anna", "10.0.0.7", (_, _) -> true, Set.of(groupTopic)));
   }

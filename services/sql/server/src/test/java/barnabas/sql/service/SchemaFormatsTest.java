@@ -251,7 +251,10 @@ class SchemaFormatsTest {
         "CREATE STREAM again WITH (KAFKA_TOPIC='bare', VALUE_FORMAT='AVRO', WRAP_SINGLE_VALUE=false)");
 
     assertThat(sql.results("SELECT ROWVAL FROM again")).containsExactly("[7]");
-    assertThat(sql.results("SELECT * FROM plain")).containsExactly("[0]", "[0]");
+    assertThat(sql.results("SELECT * FROM plain")).containsExactly("[null]", "[0]");
+    sql.run(with.formatted("nosr", "'PROTOBUF_NOSR'"));
+    assertThatThrownBy(() -> sql.run("INSERT INTO nosr VALUES (NULL)"))
+        .hasMessageContaining("can't hold a NULL");
     assertThat(sql.results("SELECT * FROM opt")).containsExactly("[null]", "[0]");
     assertThat(sql.results("SELECT * FROM wrap")).containsExactly("[null]", "[0]");
     assertThatThrownBy(() -> sql.run(with.formatted("x", "'PROTOBUF', WRAP_SINGLE_VALUE=false")))

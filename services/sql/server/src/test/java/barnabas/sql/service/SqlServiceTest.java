@@ -96,8 +96,13 @@ class SqlServiceTest {
   }
 
   @Test
-  void aQueryBeginsWhereItsStreamEndedAtTheStatement() {
-    run(admin, ORDERS + "INSERT INTO orders VALUES ('a', 1), ('a', 2);" + SUMS);
+  void aQueryFromTheLatestRecordBeginsWhereItsStreamEndedAtTheStatement() {
+    run(
+        admin,
+        "SET 'auto.offset.reset'='latest';"
+            + ORDERS
+            + "INSERT INTO orders VALUES ('a', 1), ('a', 2);"
+            + SUMS);
 
     assertThat(engine.jobs.get("CTAS_SUMS_1").starts())
         .extracting(each -> each.split(" ", -1)[3])

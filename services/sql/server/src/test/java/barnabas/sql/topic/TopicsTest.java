@@ -15,7 +15,8 @@ class TopicsTest {
     assertThat(languageAt(Features.SQL_LANGUAGE_LEVEL)).isEqualTo(Language.V3);
     assertThat(languageAt(Features.UNLOADING_LEVEL)).isEqualTo(Language.V3);
     assertThat(languageAt(Features.SQL_LEVEL)).isEqualTo(Language.V4);
-    assertThat(languageAt(Features.SQL_LITERALS_LEVEL)).isEqualTo(Language.NEWEST);
+    assertThat(languageAt(Features.SQL_LITERALS_LEVEL)).isEqualTo(Language.V5);
+    assertThat(languageAt(Features.SQL_NULLS_LEVEL)).isEqualTo(Language.NEWEST);
   }
 
   private static Language languageAt(short level) {

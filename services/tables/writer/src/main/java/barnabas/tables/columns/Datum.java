@@ -1,17 +1,12 @@
 package barnabas.tables.columns;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import barnabas.sql.format.UnavailableValues;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.math.BigDecimal;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
@@ -22,13 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// A decoded key or value, or a part of one. A struct is Connect's, or an array with a value for
 /// each field.
 public record Datum(Schema schema, @Nullable Object value) {
-  /// The text with which Debezium replaces a large value that an update has not changed.
-  private static final String UNAVAILABLE = "__debezium_unavailable_value";
-
-  private static final byte[] UNAVAILABLE_BYTES = UNAVAILABLE.getBytes(UTF_8);
-  private static final String UNAVAILABLE_UUID =
-      UUID.nameUUIDFromBytes(UNAVAILABLE_BYTES).toString();
-
   private static final Set<String> OPERATIONS = Set.of("c", "r", "u", "d", "t");
 
   /// Whether it is the envelope of a change by Debezium.
@@ -67,10 +55,9 @@ public record Datum(Schema schema, @Nullable Object value) {
       return null;
     }
     for (Field each : schema.fields()) {
-      if (isUnavailable(each.schema(), get(value, each))) {
-        return "the update lacks the unchanged value of "
-            + each.name()
-            + "; set REPLICA IDENTITY FULL for the source table";
+      if (UnavailableValues.isPlaceholder(
+          get(value, each), element -> asNumber(each.schema().valueSchema(), element))) {
+        return UnavailableValues.reason(each.name());
       }
     }
     return null;
@@ -137,28 +124,12 @@ public record Datum(Schema schema, @Nullable Object value) {
   }
 
   /// A decimal with a variable scale is a struct.
-  private boolean isNumber(int wanted) {
-    return value instanceof Number number
-        ? number.doubleValue() == wanted
-        : schema.type() == Schema.Type.STRUCT
+  private static @Nullable Object asNumber(Schema schema, @Nullable Object value) {
+    return value != null
+            && schema.type() == Schema.Type.STRUCT
             && Primitives.of(schema) instanceof Column column
-            && Integer.toString(wanted).equals(column.convert(value));
-  }
-
-  private static boolean isUnavailable(Schema schema, @Nullable Object value) {
-    return switch (value) {
-      case String text -> text.contains(UNAVAILABLE) || text.equals(UNAVAILABLE_UUID);
-      case byte[] bytes -> Arrays.equals(bytes, UNAVAILABLE_BYTES);
-      case Map<?, ?> map -> map.containsKey(UNAVAILABLE);
-      case List<?> list ->
-          (list.size() == 1 && isUnavailable(schema.valueSchema(), list.getFirst()))
-              || (list.size() == UNAVAILABLE_BYTES.length
-                  && IntStream.range(0, list.size())
-                      .allMatch(
-                          i ->
-                              new Datum(schema.valueSchema(), list.get(i))
-                                  .isNumber(UNAVAILABLE_BYTES[i])));
-      case null, default -> false;
-    };
+            && column.convert(value) instanceof String digits
+        ? Double.valueOf(digits)
+        : value;
   }
 }

@@ -1,0 +1,87 @@
+package barnabas.sql.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import barnabas.application.Admin;
+import barnabas.sql.engine.Result;
+import barnabas.sql.format.Registry;
+import barnabas.sql.plan.Jobs;
+import barnabas.sql.service.Caller.Permission;
+import barnabas.testkit.Barnabas;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/// Tests what a new persistent query does to keep its data, unless it is told otherwise.
+class QueryDefaultsTest {
+  private static final String STREAM =
+      "CREATE STREAM s (k STRING KEY, at BIGINT) WITH (KAFKA_TOPIC='air-in', VALUE_FORMAT='JSON', PARTITIONS=1%s)";
+
+  private final Barnabas broker = Barnabas.start();
+  @AutoClose private final SqlFixture sql = new SqlFixture(broker);
+
+  @Test
+  void itReadsTheExistingRecordsUnlessLatestIsSet() {
+    sql.run(STREAM.formatted(""));
+    sql.write("air-in", "a", List.of("{}"));
+
+    sql.run("CREATE STREAM old AS SELECT * FROM s");
+    assertThat(sql.job().starts()).isEmpty();
+    assertThat(sql.firstResult(Registry.NONE)).isInstanceOf(Result.Write.class);
+
+    sql.run("TERMINATE ALL");
+    sql.run("SET 'auto.offset.reset'='latest'");
+    sql.run("INSERT INTO old SELECT * FROM s");
+    assertThat(sql.job().starts()).hasSize(1);
+  }
+
+  @Test
+  void itHasLastingDeadLettersWithinItsTeamsPrefix() {
+    var team = new TestUser("User:air", (_, topic) -> topic.startsWith("air-"));
+    var narrow = new TestUser("User:air", (_, topic) -> topic.matches("air-in|air-out"));
+    String query = "CREATE STREAM `air-out` AS SELECT * FROM s";
+    sql.run(STREAM.formatted(""));
+
+    assertThatThrownBy(() -> sql.run(query, narrow))
+        .hasMessageContainingAll("air-out.dlq", "DEAD_LETTER_TOPIC");
+    sql.run(query, team);
+
+    assertThat(Jobs.parse(sql.job()).sources().getFirst().deadLetters()).isEqualTo("air-out.dlq");
+    assertThat(configs("air-out.dlq")).containsEntry("retention.ms", "-1");
+  }
+
+  @Test
+  void aResultWithTheTimesOfAColumnDoesNotExpire() {
+    sql.run(STREAM.formatted(", TIMESTAMP='at'"));
+
+    sql.run("CREATE STREAM kept AS SELECT * FROM s");
+    sql.run("CREATE STREAM brief WITH (RETENTION_MS=5000) AS SELECT * FROM s");
+
+    assertThat(configs("KEPT")).containsEntry("retention.ms", "-1");
+    assertThat(configs("BRIEF")).containsEntry("retention.ms", "5000");
+  }
+
+  @Test
+  void aJoinKeepsItsTablesVersionsOrIsRefused() {
+    broker.createTopic("users", 1, Map.of("cleanup.policy", "compact"));
+    sql.run(STREAM.formatted(""));
+    sql.run(
+        "CREATE TABLE t (k STRING PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='users', VALUE_FORMAT='JSON')");
+    String join = "CREATE STREAM j AS SELECT s.k, n FROM s JOIN t ON s.k = t.k";
+    var reader = new TestUser("User:air", (right, _) -> right != Permission.ALTER_CONFIGS);
+
+    assertThatThrownBy(() -> sql.run(join, reader))
+        .hasMessageContaining("min.compaction.lag.ms=86400000");
+    sql.run(join);
+
+    assertThat(configs("users")).containsEntry("min.compaction.lag.ms", "86400000");
+  }
+
+  private Map<String, String> configs(String topic) {
+    try (Admin admin = sql.cluster().admin()) {
+      return admin.topicConfigs(topic).join();
+    }
+  }
+}
