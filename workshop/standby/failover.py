@@ -172,7 +172,7 @@ class Repetition:
         until("the copy of the topics", lambda: east.connect().metadata(["counts"]))
         self.await_result(east, FLIGHTS)
         time.sleep(self.random.uniform(0, 0.5))
-        east.tool("standby", "switch", "--from", west.address, "--execute")
+        east.tool("standby", "switch", "--from", west.address, "--allow-repeats", "--execute")
         kill(self.application.process)
         assert (stored(east), counted(east)) == (stored(west), counted(west)), "the switch has lost records"
 

@@ -140,7 +140,8 @@ def main():
         assert count >= sum(record[1][1] < last_ms for record in ledger[0]) - 1, "a transaction from before the backup is lost"
         say(f"{count} of {len(ledger[0])} transactions are restored, each whole and with its offset; the others came later")
         until = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(last_ms / 1000 + 1))
-        earlier, _ = restore(scratch, "part", ledger, *secret, "--topics", "ledger,numbers,table", "--until", until)
+        part = ["--topics", "ledger,numbers,table", "--until", until, "--allow-incomplete"]
+        earlier, _ = restore(scratch, "part", ledger, *secret, *part)
         say(f"{earlier} until {until}")
         say("HOLDS")
     finally:

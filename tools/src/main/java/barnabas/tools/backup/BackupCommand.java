@@ -101,6 +101,11 @@ public final class BackupCommand implements Callable<Integer> {
               manifest.bytes(),
               "newSize",
               run.readBytes()));
+      if (!run.leftOut().isEmpty()) {
+        throw new ToolFailure(
+            "the backup is stored, but these topics are left out until their import or restore is finished: %s; --exclude accepts that"
+                .formatted(Notes.list(run.leftOut())));
+      }
       return 0;
     }
   }

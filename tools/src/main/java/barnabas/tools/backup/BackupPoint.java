@@ -23,6 +23,7 @@ import java.util.function.Predicate;
 ///
 /// @param settled the ends from before that time, of the partitions that existed then
 /// @param purged see [Endpoint#purgedOffsets]
+/// @param importing the selected topics that are left out, since they are being filled
 record BackupPoint(
     String clusterId,
     long timeMs,
@@ -30,7 +31,8 @@ record BackupPoint(
     Map<TopicPartition, Long> starts,
     Map<TopicPartition, Long> purged,
     Map<TopicPartition, Long> settled,
-    Map<TopicPartition, Long> ends) {
+    Map<TopicPartition, Long> ends,
+    List<String> importing) {
 
   private static final long POLL_MS = 50;
   private static final long NOTE_NANOS = 10_000_000_000L;
@@ -57,10 +59,7 @@ record BackupPoint(
     SortedMap<String, TopicDefinition> topics = topics(cluster, cluster.describe(), wanted);
     // An import has copied its partitions unevenly, so some of their transactions are not whole.
     List<String> importing = TopicDefinition.importing(topics.values());
-    if (!importing.isEmpty()) {
-      notes.add("left out until their import or restore is finished: " + Notes.list(importing));
-      importing.forEach(topics::remove);
-    }
+    importing.forEach(topics::remove);
     settled
         .keySet()
         .removeIf(
@@ -80,7 +79,8 @@ record BackupPoint(
         starts,
         live.offsets(cluster, partitions, Endpoint::purgedOffsets),
         settled,
-        live.offsets(cluster, partitions, Endpoint::endOffsets));
+        live.offsets(cluster, partitions, Endpoint::endOffsets),
+        importing);
   }
 
   private static void requireVisible(Endpoint cluster, TopicSelection selection) {

@@ -46,6 +46,7 @@ final class BackupRun {
 
   private long checkpointNanos = System.nanoTime();
   private @Nullable Manifest progress;
+  private List<String> leftOut = List.of();
 
   BackupRun(Endpoint cluster, Repository repository, Notes notes) {
     this.cluster = cluster;
@@ -59,12 +60,18 @@ final class BackupRun {
     return readBytes.sum();
   }
 
+  /// The selected topics that the backup lacks, since they are being imported or restored.
+  List<String> leftOut() {
+    return leftOut;
+  }
+
   /// @param isFull whether to read all records again
   Manifest run(TopicSelection selection, boolean isFull, Progress display) {
     Succession.Start start = succession.begin(selection, isFull);
     Manifest base = start.base();
     try (var pause = new CompactionPause(cluster)) {
       BackupPoint point = BackupPoint.take(cluster, selection, pause, notes);
+      leftOut = point.importing();
       Manifest empty = settings(point, selection, start);
       boolean lacksMark = !start.isVerified();
       var queue = new WorkQueue<>(plan(point, base, lacksMark));
@@ -97,7 +104,7 @@ final class BackupRun {
           .forEach(old -> marks.replace(old, manifest));
       marks.end(manifest);
       // A backup of single topics must not hide that the others are overdue.
-      if (!selection.namesTopics()) {
+      if (!selection.namesTopics() && leftOut.isEmpty()) {
         cluster.<PrepareBackupResponse>ask((one, reply) -> new CopyAdmin(one).finishBackup(reply));
       }
       if (start.beginsHistory()) {

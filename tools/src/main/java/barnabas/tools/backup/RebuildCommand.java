@@ -4,6 +4,7 @@ import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
+import barnabas.tools.transfer.AclCheck;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.ExpiredRecords;
 import barnabas.tools.transfer.KeptGroups;
@@ -38,6 +39,7 @@ public final class RebuildCommand implements Callable<Integer> {
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
   @Mixin ExpiredRecords expired = new ExpiredRecords();
 
+  @Mixin AclCheck acls = new AclCheck();
   @Mixin KeptGroups kept = new KeptGroups();
 
   @Option(
@@ -91,6 +93,7 @@ public final class RebuildCommand implements Callable<Integer> {
     var notes = new Notes(terminal, "rebuild");
     try (Endpoint target = Endpoint.patient(connecting, notes::add);
         var _ = notes.onInterruption()) {
+      acls.require(plan.cluster().settings(), target);
       var run =
           new RebuildRun(
               store, target, plan, new TargetTopics(target, notes, replicationFactor), notes);

@@ -17,6 +17,7 @@ import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.schemas.RegistryMerge;
 import barnabas.tools.schemas.RegistryOptions;
+import barnabas.tools.transfer.AclCheck;
 import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.ExpiredRecords;
 import barnabas.tools.transfer.KeptGroups;
@@ -28,7 +29,9 @@ import barnabas.tools.transfer.TopicSelection;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +66,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Mixin TopicSelection selection = new TopicSelection();
   @Mixin ExpiredRecords expired = new ExpiredRecords();
 
+  @Mixin AclCheck acls = new AclCheck();
   @Mixin KeptGroups kept = new KeptGroups();
   @Mixin RegistryOptions registry = new RegistryOptions();
 
@@ -102,6 +106,11 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "For the topics (default: the backup's, as far as there are brokers).")
   int replicationFactor;
 
+  @Option(
+      names = "--allow-incomplete",
+      description = "Also if records or offsets up to the time of --until may be missing.")
+  boolean allowsIncomplete;
+
   @Option(names = "--dry-run", description = "Only say what would be restored.")
   boolean dryRun;
 
@@ -134,17 +143,12 @@ public final class RestoreCommand implements Callable<Integer> {
       SortedMap<String, TopicDefinition> existing = run.check();
       // In a cluster that is in use, they would bring back deleted users and revoked permissions.
       boolean hasSettings = settings || (isWhole() && !hasOtherTopics(target, wanted.keySet()));
+      requireAcls(manifest, target, hasSettings ? Set.of() : wanted.keySet());
+      requireComplete(gaps(repository, manifest, point, wanted, untilMs), notes);
       announce(manifest, point, wanted.size(), hasSettings);
       if (isWhole() && !hasSettings) {
         notes.add(
             "the cluster has other topics, so only --settings would restore users, ACLs, quotas and configs");
-      }
-      if (point.isChosen()) {
-        warnOfEarlierRecords(repository, manifest, notes);
-        checkCuts(wanted, point, repository, notes);
-      } else if (until != null && untilMs > manifest.timeMs()) {
-        notes.add(
-            "--until is later than this backup, so records written since the backup are missing");
       }
       var schemas =
           new SchemaCopy(target, new RegistryMerge(connecting, registry, terminal), notes);
@@ -159,6 +163,56 @@ public final class RestoreCommand implements Callable<Integer> {
         terminal.println(restore(run, existing, schemas, hasSettings));
       }
       return 0;
+    }
+  }
+
+  /// @param bare the topics that are restored without the backup's ACLs
+  private void requireAcls(Manifest manifest, Endpoint target, Set<String> bare) {
+    Map<String, String> originals = new TreeMap<>();
+    bare.forEach(name -> originals.put(name, name.substring(prefix.length())));
+    acls.require(manifest.settings(), target, originals);
+  }
+
+  private void requireComplete(List<String> gaps, Notes notes) {
+    if (!gaps.isEmpty() && !allowsIncomplete) {
+      throw new ToolFailure(
+          "nothing was restored: %s; --allow-incomplete restores what there is"
+              .formatted(String.join("; ", gaps)));
+    }
+    gaps.forEach(notes::add);
+  }
+
+  /// What a restore up to `--until` would lack.
+  private List<String> gaps(
+      Repository repository,
+      Manifest manifest,
+      RestorePoint point,
+      Map<String, Manifest.StoredTopic> wanted,
+      long untilMs) {
+    List<String> gaps = new ArrayList<>();
+    if (point.isChosen()) {
+      checkEarlierRecords(repository, manifest, gaps);
+      checkCuts(wanted, point, repository, gaps);
+      if (prefix.isEmpty()) {
+        checkOffsets(new OffsetReplay(manifest, repository, point), wanted.values(), gaps);
+      }
+    } else if (until != null && untilMs > manifest.timeMs()) {
+      gaps.add(
+          "--until is later than this backup, so records written since the backup are missing");
+    }
+    return gaps;
+  }
+
+  private void checkOffsets(
+      OffsetReplay replay, Collection<Manifest.StoredTopic> topics, List<String> gaps) {
+    Set<TopicPartition> partitions = new HashSet<>();
+    topics.forEach(topic -> partitions.addAll(topic.definition().partitions()));
+    List<String> groups =
+        replay.groupsWithoutOffsets(partitions).stream().filter(each -> !kept.has(each)).toList();
+    if (!groups.isEmpty()) {
+      gaps.add(
+          "the groups %s have no offsets of that time, and may skip the restored records"
+              .formatted(Notes.list(groups)));
     }
   }
 
@@ -178,7 +232,9 @@ public final class RestoreCommand implements Callable<Integer> {
       SchemaCopy schemas, Manifest manifest, Repository repository, Notes notes) {
     Manifest.StoredTopic stored = manifest.topic(TargetTopics.SCHEMAS);
     if (stored == null || !selection.needs(TargetTopics.SCHEMAS)) {
-      if (stored != null || manifest.selection() != null) {
+      if (selection.needs(TargetTopics.SCHEMAS) && manifest.selection() != null) {
+        schemas.requireNoOthers("the backup has no schemas");
+      } else if (stored != null || manifest.selection() != null) {
         schemas.noteUncompared();
       }
       return;
@@ -215,7 +271,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   /// Records that existed at the chosen time may have been deleted or compacted before this backup.
-  private void warnOfEarlierRecords(Repository repository, Manifest manifest, Notes notes) {
+  private void checkEarlierRecords(Repository repository, Manifest manifest, List<String> gaps) {
     List<String> earlier =
         repository.ids().stream().filter(each -> each.compareTo(manifest.id()) < 0).toList();
     if (earlier.isEmpty()) {
@@ -231,10 +287,11 @@ public final class RestoreCommand implements Callable<Integer> {
                         && continues(later, before)))
             .map(before -> before.definition().name())
             .filter(name -> !SqlTopics.hasCheckpoints(name))
-            .filter(name -> selection.has(name) || InternalTopic.named(name) != null)
+            .filter(
+                name -> InternalTopic.named(name) == null ? selection.has(name) : prefix.isEmpty())
             .toList();
     if (!lacking.isEmpty()) {
-      notes.add(
+      gaps.add(
           "records of %s were deleted or compacted before this backup; --backup %s may have them"
               .formatted(Notes.list(lacking), earlier.getLast()));
     }
@@ -244,7 +301,7 @@ public final class RestoreCommand implements Callable<Integer> {
       Map<String, Manifest.StoredTopic> wanted,
       RestorePoint point,
       Repository repository,
-      Notes notes) {
+      List<String> gaps) {
     List<String> disordered = new ArrayList<>();
     boolean hasRecords = false;
     for (Manifest.StoredTopic topic : wanted.values()) {
@@ -258,12 +315,13 @@ public final class RestoreCommand implements Callable<Integer> {
       }
     }
     if (!disordered.isEmpty()) {
-      notes.add(
+      gaps.add(
           "timestamps are out of order, so records from before that time are left out of %s; an earlier --backup without --until has all its records"
               .formatted(Notes.list(disordered)));
     }
     if (!hasRecords) {
-      throw new ToolFailure("--until: the backup has no records up to that time");
+      gaps.addFirst("--until: the backup has no records up to that time");
+      throw new ToolFailure(String.join("; ", gaps));
     }
   }
 

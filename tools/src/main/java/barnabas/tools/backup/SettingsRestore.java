@@ -53,8 +53,8 @@ record SettingsRestore(
     settings.withoutKeysOf(ClusterSettings.of(target, notes::add)).addTo(target, this::refused);
   }
 
-  /// A cluster without an authorizer may get the records. One with an authorizer must not open them
-  /// without their ACLs.
+  /// A cluster without an authorizer gets the records by `--without-acls`. One with an authorizer
+  /// must not open them without their ACLs.
   private void refused(String message, ErrorCode code) {
     if (code != ErrorCode.SECURITY_DISABLED) {
       throw new ToolFailure(code, message + "; the topics stay closed until a restore succeeds");

@@ -3,6 +3,7 @@ package barnabas.tools.schemas;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
+import barnabas.tools.connection.ForceOption;
 import barnabas.tools.connection.RestEndpoint;
 import barnabas.tools.output.Terminal;
 import java.io.IOException;
@@ -32,6 +33,7 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
 
+  @Mixin ForceOption force = new ForceOption();
   @Mixin RegistryOptions where = new RegistryOptions();
 
   @Parameters(
@@ -66,9 +68,14 @@ public final class ImportCommand implements Callable<Integer> {
           Counts.of(plan.conflicts().size(), "conflict") + "; nothing was written");
     }
     if (!plan.reusedIds().isEmpty() && !"IMPORT".equals(target.modes().get(Setting.GLOBAL))) {
-      terminal.message(
-          "schemas: this registry may have used %s before, such as %d; records of a permanently deleted schema would be read with the imported one"
-              .formatted(Counts.of(plan.reusedIds().size(), "id"), plan.reusedIds().getFirst()));
+      force.check(
+          terminal,
+          dryRun,
+          () ->
+              List.of(
+                  "this registry may have used %s before, such as %d; records of a permanently deleted schema would be read with the imported one"
+                      .formatted(
+                          Counts.of(plan.reusedIds().size(), "id"), plan.reusedIds().getFirst())));
     }
     if (!dryRun) {
       new ImportRun(registry, target.modes(), terminal).run(plan, wanted);

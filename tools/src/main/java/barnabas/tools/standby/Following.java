@@ -210,6 +210,9 @@ final class Following implements AutoCloseable {
     new FollowedServices(source, site.endpoint()).check(selection);
     new FollowedSettings(source, site.endpoint(), CopierOptions.parse(followed.options()), "")
         .check();
+    if (DefaultAccess.whyOpened(source, site.endpoint()) instanceof String reason) {
+      throw new ToolFailure(reason + "; give both clusters the same value");
+    }
     DefaultAccess.compare(source, site.endpoint(), site.notes());
   }
 

@@ -1,16 +1,22 @@
 package barnabas.tools.standby;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.Durations;
+import barnabas.admin.text.ToolFailure;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.schema.StagedPoint;
 import barnabas.process.text.LauncherName;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
+import barnabas.tools.transfer.Endpoint;
 import barnabas.tools.transfer.KeptGroups;
 import barnabas.tools.transfer.Notes;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,6 +38,8 @@ final class PromoteCommand implements Callable<Integer> {
   /// A copier that has stored a point this recently can still reach the primary.
   private static final long ALIVE_MS = 5_000;
 
+  private static final long POLL_MS = 250;
+
   private final Terminal terminal;
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
@@ -42,7 +50,8 @@ final class PromoteCommand implements Callable<Integer> {
 
   @Option(
       names = "--force",
-      description = "Also without a complete point: transactions may be torn.")
+      description =
+          "Also while the primary answers, or without a complete point: transactions may be torn.")
   boolean force;
 
   PromoteCommand(Terminal terminal) {
@@ -62,14 +71,16 @@ final class PromoteCommand implements Callable<Integer> {
       }
       PromotionPlan plan = PromotionPlan.of(site);
       plan.require(kept, force);
+      if (execute && !force) {
+        plan = awaitSilence(site, plan);
+      }
       if (PromotionPlan.isStandby(state)) {
         describe(plan, site.endpoint().wallMs(), terminal);
       } else {
         terminal.println(
             "if a rejoin has closed this cluster, it may have deleted topics and not copied them again");
       }
-      if (plan.point() instanceof StagedPoint point
-          && site.endpoint().wallMs() - point.timeMs() < ALIVE_MS) {
+      if (isFresh(site, plan)) {
         terminal.message(
             "standby: the primary answered the copier seconds ago; if it still runs, './barnabas standby switch' would lose nothing");
       }
@@ -87,6 +98,30 @@ final class PromoteCommand implements Callable<Integer> {
               "restart the clients with its address, and keep them from the old primary; './barnabas standby rejoin' makes that a standby"));
       return 0;
     }
+  }
+
+  /// Waits until the last point is not fresh. A point that was under way when the primary failed
+  /// may still be stored, so only a second new point shows that the primary runs.
+  private static PromotionPlan awaitSilence(Site site, PromotionPlan first) {
+    Endpoint standby = site.endpoint();
+    long beganMs = standby.monotonicMs();
+    Set<Long> times = new HashSet<>();
+    PromotionPlan plan = first;
+    while (isFresh(site, plan) && standby.monotonicMs() - beganMs < ALIVE_MS) {
+      times.add(requireNonNull(plan.point()).timeMs());
+      if (times.size() > 2) {
+        throw new ToolFailure(
+            "the primary still answers the copier, and would go on accepting records; './barnabas standby switch' loses nothing, and --force promotes anyway");
+      }
+      standby.pause(POLL_MS);
+      plan = PromotionPlan.of(site);
+    }
+    return plan;
+  }
+
+  private static boolean isFresh(Site site, PromotionPlan plan) {
+    return plan.point() instanceof StagedPoint point
+        && site.endpoint().wallMs() - point.timeMs() < ALIVE_MS;
   }
 
   /// Prints what may be lost.

@@ -39,6 +39,11 @@ final class SwitchCommand implements Callable<Integer> {
   @Option(names = "--cancel", description = "Instead, give an interrupted switch up.")
   boolean cancel;
 
+  @Option(
+      names = "--allow-repeats",
+      description = "Also if groups run at the primary, and would read records again.")
+  boolean allowsRepeats;
+
   SwitchCommand(Terminal terminal) {
     this.terminal = terminal;
   }
@@ -94,7 +99,11 @@ final class SwitchCommand implements Callable<Integer> {
   }
 
   private void warn(List<String> running, String trouble) {
-    if (!running.isEmpty()) {
+    if (!running.isEmpty() && execute && !allowsRepeats) {
+      throw new ToolFailure(
+          "the groups %s have members at the primary, and would repeat what they read there after the switch; stop them, or give --allow-repeats"
+              .formatted(Notes.list(running)));
+    } else if (!running.isEmpty()) {
       terminal.result(
           "these groups have members at the primary, and will repeat what they read there after the switch: "
               + Notes.list(running),

@@ -79,6 +79,12 @@ public record ClusterSettings(
         unlessAbsent("configs of groups", new TreeMap<>(), () -> groupConfigsOf(cluster), denied));
   }
 
+  /// As [#of], without quotas and configs.
+  static ClusterSettings aclsOnly(Endpoint cluster, Consumer<String> denied) {
+    return new ClusterSettings(
+        unlessAbsent("ACLs", List.of(), () -> aclsOf(cluster), denied), List.of(), new TreeMap<>());
+  }
+
   /// Those that `other` lacks.
   public ClusterSettings without(ClusterSettings other) {
     Set<Acl> otherAcls = new HashSet<>(other.acls);

@@ -3,6 +3,7 @@ package barnabas.tools.transfer;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
+import org.jspecify.annotations.Nullable;
 
 /// Whether a cluster lets everyone use a resource that has no ACL. That is a broker config, which
 /// is not copied, and it changes the meaning of the copied ACLs.
@@ -14,6 +15,14 @@ public enum DefaultAccess {
   UNKNOWN;
 
   private static final String KEY = "allow.everyone.if.no.acl.found";
+
+  /// Why the target would open resources that the source keeps closed; null if it would not.
+  public static @Nullable String whyOpened(Endpoint from, Endpoint target) {
+    return of(target) == ALLOWED && of(from) == DENIED
+        ? KEY
+            + " is true here, but false at the source, so everyone could read the topics without an ACL"
+        : null;
+  }
 
   /// Notes if clients would lose or gain access by moving to the target.
   public static void compare(Endpoint from, Endpoint target, Notes notes) {
@@ -36,7 +45,7 @@ public enum DefaultAccess {
             .formatted(KEY, here == ALLOWED, cause, here == ALLOWED ? "gain" : "lose"));
   }
 
-  private static DefaultAccess of(Endpoint cluster) {
+  static DefaultAccess of(Endpoint cluster) {
     DescribeConfigsResult described;
     try {
       var broker =

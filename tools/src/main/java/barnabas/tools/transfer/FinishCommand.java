@@ -7,6 +7,7 @@ import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.MarksOutput;
 import barnabas.tools.output.Terminal;
@@ -51,6 +52,16 @@ public final class FinishCommand implements Runnable {
       description = "Also if queues would get records again that they have finished.")
   boolean allowsRedelivery;
 
+  @Option(
+      names = "--allow-repeats",
+      description = "Also if groups still run at the source, and would read records again here.")
+  boolean allowsRepeats;
+
+  @Option(
+      names = "--allow-incomplete",
+      description = "Also if groups or records of the source may be missing here.")
+  boolean allowsIncomplete;
+
   @MarksOutput
   @Option(names = ChangeOptions.DRY_RUN, description = ChangeOptions.DRY_RUN_HELP)
   boolean dryRun;
@@ -71,10 +82,14 @@ public final class FinishCommand implements Runnable {
         throw new ToolFailure(before.conflictMessage());
       }
       requireAllBegun(context, before);
+      options.requireAcls(context, before);
       List<TopicPartition> partitions = TopicDefinition.partitionsOf(before.sources().values());
       SortedMap<TopicPartition, Long> ends = context.source().endOffsets(partitions);
       context.source().pause(quietMs);
       requireIdle(context.source(), ends);
+      if (!allowsIncomplete) {
+        requireNoGap(context, before);
+      }
       List<String> kept =
           expired.topicsToKeep(
               before.importing(), name -> hasExpired(context, before, name), context.notes());
@@ -99,7 +114,8 @@ public final class FinishCommand implements Runnable {
       if (!allowsRedelivery) {
         requireNoRedelivery(context.source(), run.groups(), copied);
       }
-      warn(context, plan, run.groups());
+      requireStopped(context, run.groups());
+      warn(context, plan);
       context.topics().rememberIds(plan.sources().values(), run.groups(), copied);
       kept.forEach(name -> context.topics().alter(name, new TreeMap<>(ExpiredRecords.KEEPING)));
       plan.importing().forEach(context.topics()::finish);
@@ -112,6 +128,35 @@ public final class FinishCommand implements Runnable {
         throw new ToolFailure(
             "the source has just got records that are not here, in " + Notes.list(late));
       }
+    }
+  }
+
+  private static void requireNoGap(ImportContext context, ImportPlan plan) {
+    Endpoint source = context.source();
+    if (!source.denied(List.of(InternalTopic.CONSUMER_OFFSETS.topicName())).isEmpty()) {
+      throw new ToolFailure(
+          "the source's user may not describe __consumer_offsets, so groups may be missing here; grant that, or give --allow-incomplete");
+    }
+    List<TopicPartition> partitions = TopicDefinition.partitionsOf(plan.sources().values());
+    partitions =
+        partitions.stream()
+            .filter(
+                each ->
+                    each.partition()
+                        < requireNonNull(plan.targets().get(each.topic())).partitionCount())
+            .toList();
+    Map<TopicPartition, Long> starts = source.startOffsets(partitions);
+    List<TopicPartition> overtaken =
+        context.target().endOffsets(partitions).entrySet().stream()
+            .filter(
+                end ->
+                    end.getValue() > 0 && end.getValue() < requireNonNull(starts.get(end.getKey())))
+            .map(Map.Entry::getKey)
+            .toList();
+    if (!overtaken.isEmpty()) {
+      throw new ToolFailure(
+          "the source has deleted records of %s before they were copied; --allow-incomplete finishes without them"
+              .formatted(Notes.list(overtaken)));
     }
   }
 
@@ -232,19 +277,22 @@ public final class FinishCommand implements Runnable {
         .toList();
   }
 
-  private static void warn(ImportContext context, ImportPlan plan, List<GroupOffsets> groups) {
+  private static void warn(ImportContext context, ImportPlan plan) {
     Notes notes = context.notes();
     List<String> deleted =
         plan.importing().stream().filter(name -> !plan.sources().containsKey(name)).toList();
     if (!deleted.isEmpty()) {
       notes.add("the source has deleted " + Notes.list(deleted) + "; the copies are kept");
     }
+  }
+
+  private void requireStopped(ImportContext context, List<GroupOffsets> groups) {
     Set<String> reading = groups.stream().map(GroupOffsets::group).collect(Collectors.toSet());
     List<String> active =
         GroupOffsets.runningIn(context.source()).stream().filter(reading::contains).toList();
-    if (!active.isEmpty()) {
-      notes.add(
-          "the groups %s still run at the source; what they commit there from now on, they will read again here"
+    if (!active.isEmpty() && !allowsRepeats) {
+      throw new ToolFailure(
+          "the groups %s still run at the source; what they commit there from now on, they will read again here; stop them, or give --allow-repeats"
               .formatted(Notes.list(active)));
     }
   }

@@ -56,12 +56,14 @@ public final class ImportCommand implements Callable<Integer> {
         return new Verification(context, plan, options.kept).run() ? 0 : ToolFailure.REFUSED;
       } else if (dryRun) {
         new DryRun(context, plan).print();
+        options.requireAcls(context, plan);
         return 0;
       }
       plan.noteSkipped(context.notes(), Set.of());
       if (plan.sources().isEmpty()) {
         throw new ToolFailure("there is no topic to import");
       }
+      options.requireAcls(context, plan);
       DryRun.noteUsers(context);
       DefaultAccess.compare(context.source(), context.target(), context.notes());
       try (var run = new ImportRun(context);

@@ -39,7 +39,9 @@ record ImportContext(
       schemas.begin(SchemaRecords::new, Set.of(), isDryRun);
     } else if (selection.needs(name)) {
       schemas.begin(
-          sourceSchemas::readIfAllowed,
+          () ->
+              sourceSchemas.readIfAllowed(
+                  () -> schemas.requireNoOthers("the source's user may not read _schemas")),
           selection.has(name) ? Set.of(name) : plan.sources().keySet(),
           isDryRun);
     } else {

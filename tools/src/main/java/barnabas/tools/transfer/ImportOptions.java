@@ -5,6 +5,8 @@ import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.schemas.RegistryMerge;
 import barnabas.tools.schemas.RegistryOptions;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -13,6 +15,7 @@ import picocli.CommandLine.Option;
 final class ImportOptions {
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
   @Mixin TopicSelection selection = new TopicSelection();
+  @Mixin AclCheck acls = new AclCheck();
   @Mixin KeptGroups kept = new KeptGroups();
   @Mixin RegistryOptions registry = new RegistryOptions();
 
@@ -64,6 +67,20 @@ final class ImportOptions {
         target.close();
       }
       throw failure;
+    }
+  }
+
+  /// Refuses if users could read copies that they can't read at the source.
+  void requireAcls(ImportContext context, ImportPlan plan) {
+    ClusterSettings source =
+        ClusterSettings.aclsOnly(context.source(), denied -> acls.refuse("the source's " + denied));
+    Map<String, String> withoutAcls = new TreeMap<>();
+    if (selection.namesTopics()) {
+      plan.sources().keySet().forEach(name -> withoutAcls.put(name, name));
+    }
+    acls.require(source, context.target(), withoutAcls);
+    if (DefaultAccess.whyOpened(context.source(), context.target()) instanceof String reason) {
+      acls.refuse(reason);
     }
   }
 

@@ -117,6 +117,15 @@ public final class SchemaCopy {
     }
   }
 
+  /// Refuses a copy whose schemas are not known, if the target has any.
+  public synchronized void requireNoOthers(String cause) {
+    if (target.readIfAllowed().state().versions().count() > 0) {
+      throw new ToolFailure(
+          cause
+              + ", so an id in a record may name another schema in this cluster's registry; --exclude _schemas copies the records anyway");
+    }
+  }
+
   /// Adds the schemas that the records of these batches name.
   public void addNamedIn(ByteBuffer batches) {
     if (known.lastIds().isEmpty() && known.versions().count() == 0) {

@@ -64,12 +64,18 @@ final class SchemaTopic {
   /// The same, but empty if the user may not read the topic. A broker then does not even tell
   /// whether it exists.
   SchemaRecords readIfAllowed() {
+    return readIfAllowed(() -> {});
+  }
+
+  /// @param denied runs if the user may not read the topic
+  SchemaRecords readIfAllowed(Runnable denied) {
     try {
       return read();
     } catch (ToolFailure refused) {
       if (refused.code() != ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
         throw refused;
       }
+      denied.run();
       notes.add("not copied or compared: schemas, since the user may not read _schemas");
       return new SchemaRecords();
     }

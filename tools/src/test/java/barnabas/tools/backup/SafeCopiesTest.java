@@ -2,9 +2,12 @@ package barnabas.tools.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.tools.CommandResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +76,77 @@ class SafeCopiesTest extends TieredClusters {
     assertThat(backups).doesNotExist();
     cluster.run("backup " + backups + " --password-file " + password).done();
     cluster.run("backup " + folder.resolve("plain") + " --unencrypted").done();
+  }
+
+  @Test
+  void aCopyKeepsItsAclsOrIsRefused() throws Exception {
+    String[] secured = {
+      "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+      "super.users", "User:ANONYMOUS"
+    };
+    TestCluster source = start("old", 1, secured);
+    upload(source, "pay", "k:v");
+    source.run("acls add --deny --user eve --operation read --topic pay").done();
+    String restore = "restore " + folder.resolve("backups");
+    source.run("backup " + folder.resolve("backups")).done();
+    TestCluster open = start("open", 1);
+    String from = " --from " + source.address;
+
+    for (String command : List.of(restore, "import --once" + from)) {
+      assertThat(open.run(command).refused()).contains("no authorizer", "--without-acls");
+    }
+    assertThat(source.run(restore + " --prefix old-").refused()).contains("of old-pay", "DENY");
+    assertThat(open.endpoint().describe().topics()).isEmpty();
+    source.run("acls add --deny --user eve --operation read --topic-prefix old-").done();
+    source.run(restore + " --prefix old-").done();
+    open.run(restore + " --without-acls").done();
+  }
+
+  @Test
+  void aRestoreUpToATimeHasAllItsRecordsAndOffsetsOrIsRefused() throws Exception {
+    TestCluster source = start("old", 1);
+    source.input("1000\ta\n900000\tb\n2000\tc\n", "produce mixed --fields timestamp,value").done();
+    source.input("1000\ta\n900000\tb\n", "produce read --fields timestamp,value").done();
+    source.run("consume read --group late").done();
+    source.run("backup " + folder.resolve("backups")).done();
+    TestCluster target = start("new", 1);
+    String restore = "restore " + folder.resolve("backups") + " --until ";
+
+    assertThat(target.run(restore + "1970-01-01T00:00:03Z").refused())
+        .contains("mixed-0 at offset 1", "the groups late", "--allow-incomplete");
+    assertThat(target.run(restore + "2999-01-01T00:00:00Z").refused()).contains("later than");
+    assertThat(target.endpoint().describe().topics()).isEmpty();
+    target.run(restore + "1970-01-01T00:00:03Z --topics read --prefix old-").done();
+    target.run(restore + "1970-01-01T00:00:03Z --allow-incomplete").done();
+  }
+
+  @Test
+  void anImportWithAKnownGapIsNeitherFinishedNorBackedUpWithoutAnError() throws Exception {
+    TestCluster source = start("old", 1);
+    TestCluster target = start("new", 1);
+    source.produce("t", "k:1");
+    target.run("import --once --from " + source.address).done();
+    String finish = "import finish --quiet-time 1ms --from " + source.address;
+    source.produce("t", "k:2");
+    source.produce("t", "k:3");
+    source.run("topics trim t --to-offset 2 --execute").done();
+    source.run("groups reset g --topic t --to-earliest --execute").done();
+
+    CommandResult backup = target.run("backup " + folder.resolve("backups"));
+    assertThat(backup.code()).isOne();
+    assertThat(backup.err()).contains("is finished: t");
+    target.run("backup " + folder.resolve("others") + " --exclude t").done();
+    assertThat(target.run(finish).refused()).contains("t-0", "--allow-incomplete");
+    try (var client = source.client();
+        var consumer = client.consumer(Map.of("group.id", "g"))) {
+      consumer.subscribe("t");
+      assertThat(consumer.poll(Duration.ofMinutes(1))).hasSize(1);
+
+      CommandResult running = target.run(finish + " --allow-incomplete");
+      assertThat(running.code()).isOne();
+      assertThat(running.err()).contains("the groups g", "--allow-repeats");
+      target.run(finish + " --allow-repeats").done();
+    }
   }
 
   private static String configs(TestCluster cluster, String topic) {

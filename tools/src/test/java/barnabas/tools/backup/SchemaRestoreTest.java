@@ -208,13 +208,15 @@ class SchemaRestoreTest extends BackupFixture {
   }
 
   @Test
-  void anImportOfSchemasWarnsOfAnIdThatWasDeletedHere() throws IOException {
+  void anImportOfSchemasRefusesAnIdThatWasDeletedHere() throws IOException {
     backUpARecordWhoseSchemaIsDeleted();
     produce(source, "other", "other");
     produce(target, "weather", "celsius");
 
     assertThat(source.run("schemas import --dry-run " + target.schemaRegistryUrl()).err())
         .contains("may have used 1 id before");
+    assertThat(source.run("schemas import " + target.schemaRegistryUrl()).refused())
+        .contains("may have used 1 id before", "--force");
   }
 
   @Test
@@ -256,10 +258,20 @@ class SchemaRestoreTest extends BackupFixture {
     assertThat(result.out()).contains("later-value version 1: the schema is missing here");
   }
 
+  @Test
+  void aBackupWithoutSchemasIsRefusedByAnotherRegistry() throws IOException {
+    produce(source, "payments", "id");
+    produce(target, "weather", "celsius");
+    backup(" --exclude _schemas").done();
+
+    assertThat(restore(" --topics payments").refused()).contains("--exclude _schemas");
+    restore(" --topics payments --exclude _schemas").done();
+  }
+
   private void backUpARecordWhoseSchemaIsDeleted() throws IOException {
     produce(source, "payments", "id");
     source.run("schemas delete payments-value").done();
-    source.run("schemas delete payments-value --permanent").done();
+    source.run("schemas delete payments-value --permanent --force").done();
     backup("").done();
   }
 

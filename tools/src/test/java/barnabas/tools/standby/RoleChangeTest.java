@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
+import barnabas.tools.CommandResult;
 import barnabas.tools.backup.TestCluster;
 import barnabas.tools.transfer.GroupOffsets;
 import barnabas.tools.transfer.TopicDefinition;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -321,5 +323,32 @@ class RoleChangeTest extends StandbyFixture {
       assertThat(primary.input("x", "produce orders").refused()).contains("standby");
       primary.run("standby drill").done();
     }
+  }
+
+  @Test
+  void aSwitchRefusesRunningGroupsAndAPromotionARunningPrimary() {
+    east.produce("orders", "a:1");
+    copyTo(west);
+    try (var client = east.client();
+        var consumer = client.consumer(Map.of("group.id", "g"))) {
+      consumer.subscribe("orders");
+      assertThat(consumer.poll(Duration.ofMinutes(1))).hasSize(1);
+
+      assertThat(standby(west, "switch --execute").refused())
+          .contains("groups g", "--allow-repeats");
+    }
+    var copier = CompletableFuture.supplyAsync(() -> standby(west, "follow"));
+    east.produce("orders", "b:2");
+    west.await(
+        "the copier",
+        () ->
+            west.records("orders").size() == 2
+                && west.run("standby drill --max-age 1s").code() == 0);
+
+    CommandResult promotion = west.run("standby promote --execute");
+
+    west.await(
+        "the copier's end", () -> standby(west, "follow --once").code() >= 0 && copier.isDone());
+    assertThat(promotion.refused()).contains("still answers", "--force");
   }
 }
