@@ -102,7 +102,9 @@ final class CsvInput implements LineReader {
 
   @Override
   public boolean invalidatesEarlierLines() {
-    return singleColumn && (rowCount <= TITLE_ROWS_MAX || tableSeparator != null);
+    return singleColumn
+        ? rowCount <= TITLE_ROWS_MAX || tableSeparator != null
+        : rows != null && rows.invalidatesEarlierLines();
   }
 
   @Override

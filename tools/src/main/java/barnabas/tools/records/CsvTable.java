@@ -100,6 +100,11 @@ final class CsvTable implements LineReader {
   }
 
   @Override
+  public boolean invalidatesEarlierLines() {
+    return numberNotes.isContradicted();
+  }
+
+  @Override
   public List<String> notes() {
     return numberNotes.lines();
   }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Collects warnings about table cells whose JSON type or value may be unintended, with the first
 /// example from each column. Owned by one [CsvTable].
@@ -39,7 +40,10 @@ final class NumberWarnings {
   /// Worded at the end, when the schema is known to have accepted the cell.
   private final Map<String, Supplier<String>> bySchema = new LinkedHashMap<>();
 
-  private boolean local;
+  /// The first cell that shows that a point separates thousands.
+  private @Nullable String local;
+
+  private boolean isContradicted;
 
   NumberWarnings(boolean decimalComma) {
     this.decimalComma = decimalComma;
@@ -49,7 +53,13 @@ final class NumberWarnings {
     columnsWithNumbers.add(column);
     if (AMBIGUOUS.matcher(cell).matches()) {
       ambiguous.putIfAbsent(column, cell);
+      requireOneFormat();
     }
+  }
+
+  /// Whether a cell has shown that an earlier number may be misread.
+  boolean isContradicted() {
+    return isContradicted;
   }
 
   /// Notes a number to which its column's type may give an unintended meaning.
@@ -80,6 +90,7 @@ final class NumberWarnings {
   void requireUnformatted(String column, String cell) {
     boolean isTime = cell.contains(":");
     if (!isTime && cell.contains(decimalComma ? "." : ",")) {
+      isContradicted = !ambiguous.isEmpty();
       String earlier =
           ambiguous.values().stream()
               .findFirst()
@@ -93,7 +104,10 @@ final class NumberWarnings {
   void addString(String column, String cell) {
     if (FORMATTED.matcher(cell).matches() && !ZERO_PADDED.matcher(cell).lookingAt()) {
       formatted.putIfAbsent(column, cell);
-      local |= LOCAL.matcher(cell).matches();
+      if (local == null && LOCAL.matcher(cell).matches()) {
+        local = cell;
+        requireOneFormat();
+      }
     } else {
       strings.putIfAbsent(column, cell);
     }
@@ -107,13 +121,6 @@ final class NumberWarnings {
             lines.add(
                 "'%.40s' in the column %s was written as a string; %s"
                     .formatted(cell, column, rule())));
-    if (local) {
-      ambiguous.forEach(
-          (column, cell) ->
-              lines.add(
-                  "'%s' in the column %s was written as the number %s, but other cells suggest that it means %s"
-                      .formatted(cell, column, plain(cell), cell.replace(".", ""))));
-    }
     strings.forEach(
         (column, cell) -> {
           if (columnsWithNumbers.contains(column)) {
@@ -123,6 +130,17 @@ final class NumberWarnings {
           }
         });
     return lines;
+  }
+
+  private void requireOneFormat() {
+    if (local != null && !ambiguous.isEmpty()) {
+      isContradicted = true;
+      var first = ambiguous.entrySet().iterator().next();
+      String cell = first.getValue();
+      throw new ToolFailure(
+          "'%s' in the column %s would be the number %s, but '%.40s' suggests that it means %s; give --decimal-comma, or --text-columns for the columns that are no numbers"
+              .formatted(cell, first.getKey(), plain(cell), local, cell.replace(".", "")));
+    }
   }
 
   private String rule() {

@@ -19,6 +19,7 @@ import barnabas.tools.output.Terminal;
 import barnabas.tools.schemas.EncodingOptions;
 import barnabas.wire.ErrorCode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -198,6 +199,9 @@ public final class ProduceCommand implements Callable<Integer> {
       String suggestion =
           isNew ? MissingTopics.suggestion(connecting.topicsToSuggest(loop), topic) : "";
       LineReader reader = schemas.areGiven() ? encoding(format) : format;
+      if (format instanceof CsvInput && file != null && Files.isRegularFile(file)) {
+        scan(usual, lineBytesMax);
+      }
       if (isTyped) {
         terminal.message("produce: each line is a record; Ctrl-D ends");
       }
@@ -218,6 +222,19 @@ public final class ProduceCommand implements Callable<Integer> {
     String committed = isTransactional ? " and committed" : "";
     terminal.message(ProduceRun.acknowledged(acknowledged) + committed);
     return 0;
+  }
+
+  /// Reads the file once without writing, since a late row may show that the first were misread.
+  /// Any other fault stops the writing at its own line.
+  private void scan(ProducerRecord usual, long lineBytesMax) throws IOException {
+    LineReader trial = format();
+    try (InputLines lines = InputLines.of(terminal, file, true, lineBytesMax)) {
+      while (!lines.next(trial, usual).isEmpty()) {}
+    } catch (ToolFailure fault) {
+      if (trial.invalidatesEarlierLines()) {
+        throw new ToolFailure(fault.getMessage() + "; nothing was written");
+      }
+    }
   }
 
   /// To a producer, a topic that a rule or a limit refuses is only unknown.

@@ -125,15 +125,15 @@ class TablesAndEventsTest {
   }
 
   @Test
-  void aPointThatMayGroupThousandsIsReportedAmongDecimalCommas() {
+  void aPointThatMayGroupThousandsIsRefusedAmongDecimalCommas() {
     CommandResult local =
         produce("id;amount;rate\n1;1.200;0.125\n2;10,5;1\n", "--csv --separator ;");
     CommandResult english = produce("id;amount\n1;1.200\n2;1,200.25\n", "--csv --separator ;");
 
-    assertThat(local.err())
-        .contains("'1.200' in the column amount was written as the number 1.2", "'10,5'")
+    assertThat(local.refused())
+        .contains("'1.200' in the column amount", "'10,5'")
         .doesNotContain("0.125");
-    assertThat(english.err()).doesNotContain("as the number");
+    english.done();
   }
 
   @Test
