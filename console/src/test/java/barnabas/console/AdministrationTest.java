@@ -359,6 +359,15 @@ class AdministrationTest {
     }
   }
 
+  @Test
+  void aSinksDeadLetterTopicKeepsEveryLetter() {
+    String sink = "{'settings':{'topics.regex':'.*shop.*'},'deadLetters':true}";
+    api.send("POST topics", "{'name':'dead-letters.small'}").done();
+
+    assertThat(api.send("PUT connectors/small", sink).refused(400)).contains("too large");
+    api.send("DELETE topics/dead-letters.small?confirm=dead-letters.small", "").done();
+  }
+
   private static JsonNode setting(String name) {
     return api.get("topics/t/settings")
         .path("settings")

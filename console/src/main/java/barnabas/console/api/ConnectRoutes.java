@@ -1,5 +1,6 @@
 package barnabas.console.api;
 
+import barnabas.admin.queues.DeadLetterTopic;
 import barnabas.admin.queues.SinkDefaults;
 import barnabas.client.NodeAdmin;
 import barnabas.client.Topology;
@@ -135,6 +136,7 @@ record ConnectRoutes(ServiceClient services) {
     if (Boolean.TRUE.equals(given.deadLetters)) {
       SinkDefaults.addDeadLetters(settings, call.path("connector"));
     }
+    DeadLetterTopic.create(call.admin(), settings);
     change(call, "PUT", connector(call) + "/config", settings);
   }
 

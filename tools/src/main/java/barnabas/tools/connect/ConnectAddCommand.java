@@ -1,5 +1,6 @@
 package barnabas.tools.connect;
 
+import barnabas.admin.queues.DeadLetterTopic;
 import barnabas.admin.queues.SinkDefaults;
 import barnabas.admin.text.ToolFailure;
 import barnabas.connect.Plugin;

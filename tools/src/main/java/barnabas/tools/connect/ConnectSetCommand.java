@@ -1,5 +1,6 @@
 package barnabas.tools.connect;
 
+import barnabas.admin.queues.DeadLetterTopic;
 import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;

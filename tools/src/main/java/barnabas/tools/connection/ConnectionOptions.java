@@ -270,7 +270,10 @@ public sealed class ConnectionOptions permits ChangeOptions {
       }
       S parsed = parse.apply(settings);
       List<String> strange =
-          unknown.apply(settings).stream().filter(properties::containsKey).toList();
+          unknown.apply(settings).stream()
+              .filter(properties::containsKey)
+              .filter(key -> !key.equals(RestEndpoint.CLEARTEXT))
+              .toList();
       if (!strange.isEmpty()) {
         throw ToolFailure.usage(
             "-X: this client has no setting " + String.join(", ", strange) + advice(strange));

@@ -151,4 +151,15 @@ class ConnectorSettingsTest {
     assertThat(usual).containsEntry("errors.retry.timeout", "-1");
     assertThat(strict).hasSize(1);
   }
+
+  @Test
+  void aSinkDoesNotSubscribeToItsOwnDeadLetters() {
+    Map<String, String> settings = new TreeMap<>(Map.of("topics.regex", ".*shop.*"));
+
+    SinkDefaults.addDeadLetters(settings, "shop-archive");
+
+    assertThat(settings.get("errors.deadletterqueue.topic.name"))
+        .startsWith("dead-letters.")
+        .doesNotContain("shop");
+  }
 }

@@ -47,6 +47,7 @@ public class ConnectFilesTest {
 
       aSourceStartsByOneCommand();
       mistakesAreRefusedInWords();
+      aSinkMayBeNamedLikeItsTopicsButNeedsRoomForDeadLetters();
       aSinkThatFailsIsRestartedUntilItWorks();
       aRecordThatCantBeReadBecomesADeadLetter();
       theRestApiIsKafkas();
@@ -87,6 +88,16 @@ public class ConnectFilesTest {
         .contains("did you mean topic?", "topic: Missing required", "nothing was changed");
     assertThat(cli.attempt("connect set lines topic=${env:THERE_IS_NONE}").output())
         .contains("no variable THERE_IS_NONE");
+  }
+
+  private void aSinkMayBeNamedLikeItsTopicsButNeedsRoomForDeadLetters() {
+    String sink = "connect add --class FileStreamSink --set topics.regex=.*shop.* --name ";
+    cli.run("topics create dead-letters.small");
+
+    cli.run(sink + "shop-archive --dry-run");
+    cli.run(sink + "shop-archive --dry-run --dead-letters");
+    assertThat(cli.attempt(sink + "small --dead-letters").output())
+        .contains("too large for dead-letters.small");
   }
 
   private void aSinkThatFailsIsRestartedUntilItWorks() throws IOException {

@@ -1,4 +1,4 @@
-package barnabas.tools.connect;
+package barnabas.admin.queues;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Configs;
@@ -13,7 +13,7 @@ import java.util.Map;
 /// Creates a sink's dead-letter topic before Connect does, with a higher size limit and unlimited
 /// retention. A dead letter is a record plus a stack trace, so it may exceed the default limit, and
 /// Connect drops dead letters that the topic rejects.
-final class DeadLetterTopic {
+public final class DeadLetterTopic {
   private static final String KEY = "errors.deadletterqueue.topic.";
   private static final String LIMIT = "max.message.bytes";
 
@@ -26,7 +26,7 @@ final class DeadLetterTopic {
   private DeadLetterTopic() {}
 
   /// Whether a sink's settings name a dead-letter topic, or let the sink skip records.
-  static boolean isAskedFor(Map<String, String> settings) {
+  public static boolean isAskedFor(Map<String, String> settings) {
     return settings.containsKey(KEY + "name")
         || settings.getOrDefault("errors.tolerance", "").equalsIgnoreCase("all");
   }
@@ -35,7 +35,7 @@ final class DeadLetterTopic {
   ///
   /// @param settings validated settings of a connector
   /// @throws ToolFailure if the topic can't be created, or would reject large dead letters
-  static void create(BlockingAdmin admin, Map<String, String> settings) {
+  public static void create(BlockingAdmin admin, Map<String, String> settings) {
     String name = settings.getOrDefault(KEY + "name", "").strip();
     String replicas = settings.getOrDefault(KEY + "replication.factor", "-1").strip();
     if (!name.matches("[\\w.-]+") || !replicas.matches("-1|\\d{1,3}")) {
