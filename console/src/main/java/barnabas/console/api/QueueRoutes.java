@@ -1,6 +1,5 @@
 package barnabas.console.api;
 
-import barnabas.admin.connection.RecordSender;
 import barnabas.admin.queues.DeadLetter;
 import barnabas.admin.queues.DeadLetterFilter;
 import barnabas.admin.queues.DeadLetters;
@@ -112,8 +111,8 @@ record QueueRoutes(SchemaAccess registry, HeapBudget heap, RecordMemory memory) 
     DeadLetterFilter filter =
         resend.filter.filter(resend.ids == null ? Set.of() : Set.copyOf(resend.ids));
     ApiError.requireForce(resend.force, () -> letters.otherReaders(filter));
-    return letters.resend(
-        filter,
-        records -> call.user().send(records).stream().map(RecordSender.Sent::failure).toList());
+    try (var sender = call.user().sender(DeadLetters.transactionalId(group))) {
+      return letters.resend(filter, sender);
+    }
   }
 }

@@ -6,6 +6,7 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.RecordSender;
 import barnabas.admin.connection.RecordSender.Sent;
 import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.connection.TransactionSender;
 import barnabas.application.ClientThread;
 import barnabas.auth.UserIdentity;
 import barnabas.broker.Impersonation;
@@ -139,6 +140,14 @@ public final class Clients implements AutoCloseable {
     settings.putAll(PRODUCER_SETTINGS);
     return RecordSender.send(
         loop(caller), ProducerSettings.of(settings), Cluster::stayAtBootstrap, records);
+  }
+
+  TransactionSender sender(HttpUser caller, String transactionalId) {
+    Map<String, String> settings = new HashMap<>(SETTINGS);
+    settings.putAll(PRODUCER_SETTINGS);
+    settings.put("transactional.id", transactionalId);
+    return new TransactionSender(
+        loop(caller), ProducerSettings.of(settings), Cluster::stayAtBootstrap);
   }
 
   /// Whether a bug has ended the clients' thread.

@@ -4,6 +4,7 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.connection.MissingTopics;
 import barnabas.admin.connection.RecordSender;
+import barnabas.admin.connection.TransactionSender;
 import barnabas.admin.facts.Activity;
 import barnabas.client.ProducerRecord;
 import barnabas.client.Topology;
@@ -34,6 +35,10 @@ public record User(Logins.Identity identity, Clients clients, ClusterImage image
 
   public List<RecordSender.Sent> send(List<ProducerRecord> records) {
     return clients.send(caller(), records);
+  }
+
+  public TransactionSender sender(String transactionalId) {
+    return clients.sender(caller(), transactionalId);
   }
 
   public Activity activity() {

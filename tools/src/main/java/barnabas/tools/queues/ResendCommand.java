@@ -1,7 +1,7 @@
 package barnabas.tools.queues;
 
-import barnabas.admin.connection.RecordSender;
 import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.connection.TransactionSender;
 import barnabas.admin.queues.DeadLetterFilter;
 import barnabas.admin.queues.DeadLetters;
 import barnabas.admin.text.Counts;
@@ -78,6 +78,8 @@ public final class ResendCommand implements Runnable {
       ProducerSettings settings =
           connecting.settings(
               Map.of(
+                  "transactional.id",
+                  DeadLetters.transactionalId(group),
                   "allow.auto.create.topics",
                   "false",
                   // A record may have fitted into its topic only when it was compressed.
@@ -87,13 +89,10 @@ public final class ResendCommand implements Runnable {
                   Integer.toString(8 << 20)),
               ProducerSettings::of,
               ProducerSettings::unknownKeys);
-      DeadLetters.Resent result =
-          letters.resend(
-              filter,
-              records ->
-                  RecordSender.send(loop, settings, _ -> {}, records).stream()
-                      .map(RecordSender.Sent::failure)
-                      .toList());
+      DeadLetters.Resent result;
+      try (var sender = new TransactionSender(loop, settings, _ -> {})) {
+        result = letters.resend(filter, sender);
+      }
       terminal.println("sent " + Counts.of(result.sent(), "dead letter") + " again");
       List<String> skipped = skipped(result);
       if (!skipped.isEmpty()) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.connection.TransactionSender;
 import barnabas.admin.deletion.TopicReaders;
 import barnabas.admin.records.TopicScan;
 import barnabas.admin.text.Counts;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -46,11 +48,14 @@ import org.jspecify.annotations.Nullable;
 /// command or request.
 ///
 /// The topic `NAME.resent` beside the dead-letter topic notes each letter that was sent again, so
-/// that a second run skips it. A run that is killed between the two writes repeats up to 500.
+/// that a second run skips it. A letter and its note are written in one transaction, and a run
+/// fences the queue's earlier runs before it reads the notes.
 public final class DeadLetters {
   private static final int BATCH_RECORDS_MAX = 500;
   private static final int BATCH_BYTES_MAX = 4 << 20;
   private static final long NOTE_BYTES = 120;
+  private static final int MARKER_POLLS_MAX = 500;
+  private static final long MARKER_POLL_MS = 20;
   private static final Pattern NOTE_KEY =
       Pattern.compile("(?<topicId>\\S+) (?<letter>(?<partition>\\d{1,9})-(?<offset>\\d{1,18}))");
 
@@ -63,16 +68,11 @@ public final class DeadLetters {
   private final RecordDecoder decoder;
   private final Topology.Topic topic;
   private final String notesTopic;
+  private final long notesBytesMax;
   private final Map<String, FormerIds> formerIds = new HashMap<>();
 
   /// By the id of a letter: it was sent again unless it is newer than this time.
   private final Map<String, Long> resentUntilMs = new HashMap<>();
-
-  /// Sends records, in order.
-  public interface Sender {
-    /// @return for each record null, or why it has failed
-    List<@Nullable ToolFailure> send(List<ProducerRecord> records);
-  }
 
   /// The result of sending letters again.
   ///
@@ -102,19 +102,13 @@ public final class DeadLetters {
     this.decoder = decoder;
     topic = Lookups.existingTopic(admin, name);
     notesTopic = name + ".resent";
-    if (Lookups.topic(admin, notesTopic) instanceof Topology.Topic notes) {
-      new TopicScan(admin)
-          .all(
-              Lookups.described(notes),
-              (_, note) -> {
-                read(note);
-                if (NOTE_BYTES * resentUntilMs.size() > notesBytesMax) {
-                  throw new ToolFailure(
-                      notesTopic + " has too many records for this heap; use the command 'queues'");
-                }
-                return true;
-              });
-    }
+    this.notesBytesMax = notesBytesMax;
+    readNotes(new TopicScan(admin)::stable);
+  }
+
+  /// The id under which a queue's letters are sent again.
+  public static String transactionalId(String group) {
+    return group + ".resend";
   }
 
   /// Visits the matching letters by partition, oldest first, while `visitor` returns true.
@@ -135,14 +129,21 @@ public final class DeadLetters {
   /// Any writer of the dead-letter topic can name any topic in a letter. So records go only to the
   /// queue's topics, or to the one that the filter names.
   ///
-  /// @param sender null to only count them
-  public Resent resend(DeadLetterFilter filter, @Nullable Sender sender) {
+  /// @param sender with the queue's [#transactionalId]; null to only count them
+  public Resent resend(DeadLetterFilter filter, @Nullable TransactionSender sender) {
+    if (sender != null) {
+      sender.fence();
+      readNotes(new TopicScan(admin)::all);
+    }
     var run = new Run(sender, targetsOf(filter));
     scan(
         filter,
         () -> true,
         (letter, record) -> !hasMatchingContent(filter, record) || run.add(letter, record));
     run.flush();
+    if (sender != null) {
+      awaitMarkers();
+    }
     return new Resent(run.sent, run.lost, run.foreign, run.refused, run.refusal);
   }
 
@@ -170,6 +171,32 @@ public final class DeadLetters {
       }
     }
     return lines;
+  }
+
+  private void readNotes(BiConsumer<Topology.Topic, TopicScan.Visitor> scan) {
+    if (Lookups.topic(admin, notesTopic) instanceof Topology.Topic notes) {
+      scan.accept(
+          Lookups.described(notes),
+          (_, note) -> {
+            read(note);
+            if (NOTE_BYTES * resentUntilMs.size() > notesBytesMax) {
+              throw new ToolFailure(
+                  notesTopic + " has too many records for this heap; use the command 'queues'");
+            }
+            return true;
+          });
+    }
+  }
+
+  /// Lets the next reader see the last transaction, whose markers follow its commit.
+  private void awaitMarkers() {
+    for (int i = 0; i < MARKER_POLLS_MAX; i++) {
+      var transaction = Lookups.transaction(admin, transactionalId(group));
+      if (transaction == null || !transaction.transactionState().startsWith("Prepare")) {
+        return;
+      }
+      admin.pause(MARKER_POLL_MS);
+    }
   }
 
   private Set<String> targetsOf(DeadLetterFilter filter) {
@@ -319,7 +346,7 @@ public final class DeadLetters {
 
   /// Sends letters in batches, and notes each one that has arrived.
   private final class Run {
-    private final @Nullable Sender sender;
+    private final @Nullable TransactionSender sender;
     private final Set<String> targets;
     private final Map<String, Optional<Topology.Topic>> origins = new HashMap<>();
     private final List<String> ids = new ArrayList<>();
@@ -329,10 +356,14 @@ public final class DeadLetters {
     private int lost;
     private int foreign;
     private int refused;
-    private boolean notesAreWritable;
+
+    /// A queue that also delivers aborted records would repeat all those of a failed transaction.
+    private final int recordsMax =
+        QueueSettings.mayReadCommitted(admin, group) ? BATCH_RECORDS_MAX : 1;
+
     private @Nullable String refusal;
 
-    Run(@Nullable Sender sender, Set<String> targets) {
+    Run(@Nullable TransactionSender sender, Set<String> targets) {
       this.sender = sender;
       this.targets = targets;
     }
@@ -361,7 +392,7 @@ public final class DeadLetters {
       ids.add(letter.id());
       records.add(again);
       bytes += BatchBuilder.recordBytesMax(again.key(), again.value(), again.headers());
-      if (records.size() == BATCH_RECORDS_MAX || bytes > BATCH_BYTES_MAX) {
+      if (records.size() == recordsMax || bytes > BATCH_BYTES_MAX) {
         flush();
       }
       return true;
@@ -374,56 +405,37 @@ public final class DeadLetters {
       if (sender == null) {
         sent += records.size();
       } else {
-        send(sender);
+        if (sent == 0 && Lookups.topic(admin, notesTopic) == null) {
+          createNotesTopic();
+        }
+        send(sender, 0, records.size());
       }
       ids.clear();
       records.clear();
       bytes = 0;
     }
 
-    private void send(Sender sender) {
-      if (!notesAreWritable) {
-        requireNotes(sender);
+    /// A record that its topic refuses aborts the transaction, which is then sent in halves.
+    private void send(TransactionSender sender, int from, int to) {
+      List<ProducerRecord> all = new ArrayList<>(records.subList(from, to));
+      for (String id : ids.subList(from, to)) {
+        all.add(
+            ProducerRecord.of(notesTopic, Utf8.bytes(topic.id() + " " + id), Utf8.bytes(group)));
       }
-      List<@Nullable ToolFailure> results = sender.send(records);
-      List<ProducerRecord> notes = new ArrayList<>();
-      for (int i = 0; i < ids.size(); i++) {
-        if (results.get(i) == null) {
-          notes.add(
-              ProducerRecord.of(
-                  notesTopic, Utf8.bytes(topic.id() + " " + ids.get(i)), Utf8.bytes(group)));
-        }
+      List<ToolFailure> refusals;
+      try {
+        refusals = sender.commit(all);
+      } catch (ToolFailure failure) {
+        throw stopped(failure);
       }
-      sent += notes.size();
-      for (ToolFailure failure : sender.send(notes)) {
-        if (failure != null) {
-          throw stopped(
-              new ToolFailure(
-                  failure.code(),
-                  "the last %d may not be noted in %s, and would be sent again: %s"
-                      .formatted(notes.size(), notesTopic, failure.getMessage())));
-        }
+      if (refusals.isEmpty()) {
+        sent += to - from;
+      } else if (to - from == 1 || !RECORD_ERRORS.contains(refusals.getFirst().code())) {
+        refuse(ids.get(from), refusals.getFirst());
+      } else {
+        send(sender, from, (from + to) / 2);
+        send(sender, (from + to) / 2, to);
       }
-      for (int i = 0; i < ids.size(); i++) {
-        if (results.get(i) instanceof ToolFailure failure) {
-          refuse(ids.get(i), failure);
-        }
-      }
-    }
-
-    /// Writes an empty note, since records that are sent but not noted would be sent again.
-    private void requireNotes(Sender sender) {
-      if (Lookups.topic(admin, notesTopic) == null) {
-        createNotesTopic();
-      }
-      var empty = ProducerRecord.of(notesTopic, Utf8.bytes(""), Utf8.bytes(group));
-      if (sender.send(List.of(empty)).getFirst() instanceof ToolFailure failure) {
-        throw new ToolFailure(
-            failure.code(),
-            "sent nothing, since %s can't be written: %s"
-                .formatted(notesTopic, failure.getMessage()));
-      }
-      notesAreWritable = true;
     }
 
     /// Goes on only if the failure is that of this one record.
