@@ -205,6 +205,10 @@ public final class BackupCommand implements Callable<Integer> {
           boolean asOneHistory,
       @Option(names = "--force", description = "Also delete damaged backups and unknown files.")
           boolean force,
+      @Option(
+              names = "--allow-unfinished",
+              description = "Also if a backup of the last day is not finished.")
+          boolean allowsUnfinished,
       @Option(names = "--execute", description = "Delete them.") boolean execute)
       throws IOException {
     if ((keep == null && age == null) || (keep != null && keep < 1)) {
@@ -215,8 +219,11 @@ public final class BackupCommand implements Callable<Integer> {
             ? Long.MAX_VALUE
             : System.currentTimeMillis() - Times.spanMs("--older-than: ", age);
     try (Repository repository = from.open(false)) {
-      new Maintenance(repository, terminal)
-          .prune(keep == null ? 1 : keep, beforeMs, asOneHistory, force, execute);
+      var maintenance = new Maintenance(repository, terminal);
+      if (execute && !allowsUnfinished) {
+        maintenance.requireNoRunningBackup(System.currentTimeMillis());
+      }
+      maintenance.prune(keep == null ? 1 : keep, beforeMs, asOneHistory, force, execute);
     }
   }
 }

@@ -8,6 +8,7 @@ import barnabas.record.MalformedBatchException;
 import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.transfer.WorkQueue;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,6 +25,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Verifies and prunes a repository, without a cluster.
 record Maintenance(Repository repository, Terminal terminal) {
+  /// A backup that began longer ago than this, and has not ended, counts as interrupted.
+  private static final long RUNNING_MS_MAX = Duration.ofDays(1).toMillis();
+
+  /// A running backup may share records with those that pruning deletes.
+  void requireNoRunningBackup(long nowMs) {
+    if (repository.unfinished() instanceof Manifest running
+        && nowMs - running.timeMs() < RUNNING_MS_MAX
+        && !repository.ids().contains(running.id())) {
+      throw new ToolFailure(
+          "the backup %s may still be running, so nothing was deleted; give --allow-unfinished if it was interrupted"
+              .formatted(running.id()));
+    }
+  }
+
   /// Reads each piece once, however many backups have it.
   ///
   /// @return whether all can be restored

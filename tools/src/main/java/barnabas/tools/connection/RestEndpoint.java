@@ -4,6 +4,7 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.ToolFailure;
 import barnabas.auth.ClientMechanism;
 import barnabas.auth.PlainClient;
+import barnabas.auth.ScramClient;
 import barnabas.auth.Secret;
 import barnabas.http.Credentials;
 import barnabas.http.RestClient;
@@ -23,12 +24,18 @@ import org.jspecify.annotations.Nullable;
 public final class RestEndpoint {
   private static final String HOST = "([\\w.-]+|\\[[\\p{XDigit}:.]+])(:\\d{1,5})?";
 
+  private static final String LOOPBACK = "http://(localhost|127(\\.\\d+){3}|\\[::1])([:/].*)?";
+
+  /// The client property that lets a SCRAM password be sent without TLS.
+  static final String CLEARTEXT = "http.cleartext.password.enable";
+
   private final String url;
   private final @Nullable PlainClient login;
   private final @Nullable CredentialCache<Secret> tokens;
   private final @Nullable TlsContext tls;
 
-  /// @throws ToolFailure if the properties require TLS, and the URL is plain HTTP beyond loopback
+  /// @throws ToolFailure if the properties require TLS or have a SCRAM password, and the URL is
+  ///   plain HTTP beyond loopback
   public RestEndpoint(String url, @Nullable ClientMechanism mechanism, Map<String, String> client) {
     this.url = url;
     this.login = BlockingAdmin.passwordLogin(mechanism);
@@ -38,8 +45,14 @@ public final class RestEndpoint {
       secure.put("security.protocol", "SSL");
       this.tls = ClientSecurity.of(secure).tls();
     } else if (client.getOrDefault("security.protocol", "").matches("(?i).*SSL")
-        && !url.matches("http://(localhost|127\\.0\\.0\\.1|\\[::1]):\\d+")) {
+        && !url.matches(LOOPBACK)) {
       throw new ToolFailure(url + " lacks the TLS that the client's properties ask for");
+    } else if (mechanism instanceof ScramClient
+        && !url.matches(LOOPBACK)
+        && !Boolean.parseBoolean(client.get(CLEARTEXT))) {
+      throw new ToolFailure(
+          "%s has no TLS, so the SCRAM password would be sent in clear text; -X %s=true allows that"
+              .formatted(url, CLEARTEXT));
     } else {
       this.tls = null;
     }

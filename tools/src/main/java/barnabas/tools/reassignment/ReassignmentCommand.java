@@ -7,6 +7,7 @@ import barnabas.admin.facts.ClusterSnapshot.State;
 import barnabas.admin.facts.DiskSnapshot;
 import barnabas.admin.facts.HiddenTopics;
 import barnabas.admin.facts.Move;
+import barnabas.admin.text.Counts;
 import barnabas.admin.text.Sizes;
 import barnabas.admin.text.ToolFailure;
 import barnabas.tools.connection.ConnectionOptions;
@@ -40,6 +41,11 @@ abstract sealed class ReassignmentCommand implements Runnable
       paramLabel = "RATE",
       description = "Bytes per second that each broker may copy, such as 50M.")
   @Nullable String throttle;
+
+  @Option(
+      names = "--allow-fewer-racks",
+      description = "Also if a partition's replicas would be in fewer racks.")
+  boolean allowsFewerRacks;
 
   @Option(names = "--all", description = "Show every move, not just the largest.")
   boolean all;
@@ -98,17 +104,27 @@ abstract sealed class ReassignmentCommand implements Runnable
   }
 
   private void carryOut(BlockingAdmin admin, ReassignmentSteps shown, MoveThrottle throttled) {
+    requireRacks(shown);
     shown.before().forEach(step -> print(step.action().apply(admin)));
     var mover = new Mover(admin, terminal, throttled, "barnabas cluster " + reason().strip());
     ReassignmentSteps left = shown;
     int rounds = 0;
     do {
+      requireRacks(left);
       mover.execute(left.plan().moves());
       ClusterSnapshot cluster = ClusterSnapshot.current(admin);
       left = agenda(cluster, DiskSnapshot.withLimits(admin, cluster));
     } while (!left.plan().moves().isEmpty() && ++rounds < ROUNDS_MAX);
     requireAllMoved(left);
     shown.after().forEach(step -> print(step.action().apply(admin)));
+  }
+
+  private void requireRacks(ReassignmentSteps steps) {
+    if (steps.plan().onFewerRacks() > 0 && !allowsFewerRacks) {
+      throw new ToolFailure(
+          Counts.partitions(steps.plan().onFewerRacks())
+              + " would be in fewer racks; add a broker to that rack, or give --allow-fewer-racks");
+    }
   }
 
   private void requireAllMoved(ReassignmentSteps left) {

@@ -149,6 +149,42 @@ class SafeCopiesTest extends TieredClusters {
     }
   }
 
+  @Test
+  void nothingIsPrunedBesideARunningBackup() throws Exception {
+    TestCluster cluster = start("old", 1);
+    Path backups = folder.resolve("backups");
+    for (int i = 0; i < 3; i++) {
+      cluster.run("backup " + backups).done();
+    }
+    try (var manifests = Files.list(backups.resolve("backups"))) {
+      Files.move(manifests.max(Path::compareTo).orElseThrow(), backups.resolve("unfinished"));
+    }
+    String prune = "backup prune " + backups + " --keep 1 --execute";
+
+    assertThat(CommandResult.of("", prune.split(" ")).refused()).contains("--allow-unfinished");
+    CommandResult.of("", (prune + " --allow-unfinished").split(" ")).done();
+  }
+
+  @Test
+  void aDrainIntoFewerRacksIsRefused() throws Exception {
+    TestCluster cluster = start("racks", 3, "broker.rack", "a");
+    cluster.stop(3);
+    cluster.set("broker.rack", "b");
+    cluster.start(3);
+    cluster.await(
+        "the rack",
+        () ->
+            cluster.run("cluster describe --json").out().contains("\"b\"")
+                && cluster.run("cluster wait --hold 1s").code() == 0);
+    cluster.run("topics create t --replication-factor 2").done();
+
+    CommandResult drain = cluster.run("cluster drain 3 --execute");
+
+    assertThat(drain.code()).isOne();
+    assertThat(drain.err()).contains("--allow-fewer-racks");
+    cluster.run("cluster drain 3 --execute --allow-fewer-racks").done();
+  }
+
   private static String configs(TestCluster cluster, String topic) {
     return cluster.run("configs describe --topic " + topic).out();
   }

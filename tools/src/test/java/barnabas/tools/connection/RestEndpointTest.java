@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.auth.PlainClient;
+import barnabas.auth.Scram;
+import barnabas.auth.ScramClient;
 import barnabas.auth.Secret;
 import barnabas.http.RestClient;
 import com.sun.net.httpserver.HttpServer;
@@ -48,5 +50,16 @@ class RestEndpointTest {
   void aClientWithTlsRefusesPlainHttpBeyondLoopback() {
     assertThatThrownBy(() -> new RestEndpoint("http://worker.invalid:8083", ALICE, TLS))
         .hasMessageContaining("lacks the TLS");
+  }
+
+  @Test
+  void aScramPasswordLeavesTheMachineOnlyWithTlsOrConsent() {
+    var scram = new ScramClient(Scram.SHA_512, "alice", Secret.of("pencil"));
+    String url = "http://worker.invalid:8083";
+    String consent = "http.cleartext.password.enable";
+
+    assertThatThrownBy(() -> new RestEndpoint(url, scram, Map.of())).hasMessageContaining(consent);
+    assertThat(new RestEndpoint(url, scram, Map.of(consent, "true")).authorization()).isNotNull();
+    assertThat(new RestEndpoint("http://127.0.0.1:1", scram, Map.of()).authorization()).isNotNull();
   }
 }
