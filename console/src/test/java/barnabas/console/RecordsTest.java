@@ -9,7 +9,10 @@ import barnabas.client.ProducerRecord;
 import barnabas.host.config.StartRefused;
 import barnabas.schemas.format.WireFormat;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URI;
 import java.net.URLEncoder;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -361,6 +364,37 @@ class RecordsTest {
                     "{'records':[{'value':{'text':'" + "x".repeat(2 << 20) + "'}}]}")
                 .refused(400))
         .contains("MESSAGE_TOO_LARGE");
+  }
+
+  @Test
+  void aSearchBackFromATimeFindsItsRecordsInAnyOrder() {
+    create(
+        "disorder",
+        IntStream.range(0, 1_000)
+            .mapToObj(
+                i ->
+                    "{'timestampMs':%d,'value':{'text':'%s'}}"
+                        .formatted(i == 999 ? 1 : 9_000, "x".repeat(200)))
+            .toArray(String[]::new));
+
+    assertThat(records("disorder", "time=1970-01-01T00:00:05Z")).hasSize(1);
+  }
+
+  @Test
+  void anExportNamesThePartitionsThatEndBeforeAnOpenTransaction() throws Exception {
+    create("open", "{'value':{'text':'a'}}");
+    try (Cluster cluster = node.cluster();
+        Producer producer = cluster.producer(Map.of("transactional.id", "open"))) {
+      producer.begin().join();
+      producer.send("open", "b").join();
+      var request =
+          HttpRequest.newBuilder(URI.create(api.console() + "api/v1/topics/open/records/export"));
+
+      var response = api.http().send(request.build(), HttpResponse.BodyHandlers.ofString());
+
+      assertThat(response.body()).hasLineCount(1);
+      assertThat(response.headers().firstValue("Open-Transaction-Partitions")).contains("0");
+    }
   }
 
   private static void create(String topic, String... records) {

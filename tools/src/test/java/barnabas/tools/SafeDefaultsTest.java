@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -492,6 +493,51 @@ class SafeDefaultsTest {
       assertThatThrownBy(() -> worker.poll(Duration.ofMinutes(1)))
           .hasMessageContaining("DESCRIBE_CONFIGS");
     }
+  }
+
+  @Test
+  void aTableWhoseNumbersContradictEachOtherIsNotWritten() throws IOException {
+    run("topics create amounts").done();
+    String rows = "id;amount\n1;1.200\n" + "2;7\n".repeat(3_000) + "3;10,5\n";
+    Path file = Files.writeString(folder.resolve("amounts.csv"), rows);
+    String produce = "produce amounts --csv --separator ;";
+
+    assertThat(run(produce + " --file " + file).refused())
+        .contains("line 3003", "'1.200'", "'10,5'", "--decimal-comma", "--text-columns");
+    assertThat(input("id;amount\n1;10,5\n2;1.200\n", produce).refused()).contains("line 3");
+    assertThat(run("consume amounts").done()).isEmpty();
+    run(produce + " --text-columns amount --file " + file).done();
+  }
+
+  @Test
+  void aTimeSelectsByTheRecordsOwnTimestamps() {
+    run("topics create times --config retention.ms=-1").done();
+    String produce = "produce times --fields timestamp,value";
+    input("1000\ta\n", produce + " --transactional-id times --expect-records 1").done();
+    run("consume times --follow -n 1").done();
+    input("2000\tb\n9000\tlate\n3000\tc\n", produce).done();
+
+    assertThat(run("consume times --until 1970-01-01T00:00:05Z").done())
+        .containsExactly("a", "b", "c");
+    run("groups reset timed --topic times --to-time 1970-01-01T00:00:05Z --execute").done();
+    assertThat(run("consume times --group timed").done()).startsWith("late");
+  }
+
+  @Test
+  void twoResendsAtOnceSendEachLetterOnce() {
+    input("task\n".repeat(20), "produce twice").done();
+    run("consume twice --queue twice --reject --follow -n 20").done();
+    run("consume twice.dlq --follow -n 20").done();
+    String resend = "queues resend twice --all --execute";
+
+    Stream.generate(
+            () -> CompletableFuture.supplyAsync(() -> run(resend), Thread::startVirtualThread))
+        .limit(3)
+        .toList()
+        .forEach(CompletableFuture::join);
+    run(resend).done();
+
+    assertThat(run("consume twice").done()).hasSize(40);
   }
 
   private static CommandResult run(String command, String... more) {

@@ -129,6 +129,14 @@ record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
           "This export begins with the oldest record, so 'limit' needs order=OLDEST.");
     }
     var export = new RecordExport(scan(call, query), format, query.limit());
+    if (!export.openTransactionPartitions().isEmpty()) {
+      call.request()
+          .setHeader(
+              "Open-Transaction-Partitions",
+              export.openTransactionPartitions().stream()
+                  .map(String::valueOf)
+                  .collect(Collectors.joining(",")));
+    }
     return format == Format.CSV
         ? new Download("text/csv; charset=utf-8", call.path("topic") + ".csv", export)
         : new Download("application/jsonl", call.path("topic") + ".jsonl", export);

@@ -11,7 +11,6 @@ import java.util.function.Predicate;
 ///
 /// @param recordBytesMax a larger record is shown without its value
 record PartitionReader(PartitionCursor.Source source, int recordBytesMax) {
-  private static final int PROBE_BYTES = 32 << 10;
 
   /// The result of one fetch.
   ///
@@ -49,28 +48,5 @@ record PartitionReader(PartitionCursor.Source source, int recordBytesMax) {
             .mapToLong(RecordBatch::sizeInBytes)
             .sum();
     return new Progress(cursor.offset(), bytes, timestampMs);
-  }
-
-  /// The offset after the last record up to a time. It bisects, so it tolerates single timestamps
-  /// that are too late, but not a log without any order.
-  ///
-  /// @param firstLater the first offset with a later timestamp
-  long afterLast(long timeMs, long firstLater, long end) {
-    long low = firstLater;
-    for (long high = end, probe = low; low < high; probe = (low + high) >>> 1) {
-      long[] found = {-1};
-      read(
-          probe,
-          high,
-          PROBE_BYTES,
-          _ -> true,
-          record -> found[0] = record.timestampMs() <= timeMs ? record.offset() : found[0]);
-      if (found[0] < 0) {
-        high = probe;
-      } else {
-        low = found[0] + 1;
-      }
-    }
-    return low;
   }
 }

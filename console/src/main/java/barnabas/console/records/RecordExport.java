@@ -13,6 +13,7 @@ import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.time.Instant;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -28,6 +29,7 @@ public final class RecordExport implements Route.Body {
   private final Format format;
   private final long limit;
   private final SortedMap<TopicPartition, Long> ends;
+  private final List<Integer> openTransactionPartitions;
 
   /// The format of a line.
   public enum Format {
@@ -50,10 +52,17 @@ public final class RecordExport implements Route.Body {
     this.scan = scan;
     this.format = format;
     this.limit = limit == null ? Long.MAX_VALUE : limit;
-    this.ends = new TreeMap<>(scan.ends());
+    RecordScan.Ends present = scan.ends();
+    this.ends = new TreeMap<>(present.offsets());
+    this.openTransactionPartitions = present.openTransactionPartitions();
     if (format.isOldestFirst()) {
       scan.readForward();
     }
+  }
+
+  /// The partitions that end early, before an open transaction.
+  public List<Integer> openTransactionPartitions() {
+    return openTransactionPartitions;
   }
 
   @Override

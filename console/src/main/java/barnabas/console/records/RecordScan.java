@@ -83,6 +83,9 @@ public final class RecordScan {
     T of(RecordCodec codec, int partition, Record record);
   }
 
+  /// How far the partitions can be read, and which of them an open transaction ends early.
+  record Ends(SortedMap<TopicPartition, Long> offsets, List<Integer> openTransactionPartitions) {}
+
   private record Place(int partition, long offset) {}
 
   /// @param call holds the memory of the last page
@@ -125,16 +128,8 @@ public final class RecordScan {
       throw ApiError.invalid("'limit' must be from 1 to " + LIMIT_MAX + ".");
     }
     boolean full = Boolean.TRUE.equals(query.full());
-    // Asked first, so that a record that is written meanwhile does not count as held back.
-    Map<TopicPartition, Long> highWatermarks =
-        readsCommitted() ? Lookups.offsets(user.admin(), topic, Admin.LATEST) : Map.of();
-    SortedMap<TopicPartition, Long> ends = ends();
-    List<Integer> open =
-        ends.entrySet().stream()
-            .filter(end -> end.getValue() < highWatermarks.getOrDefault(end.getKey(), 0L))
-            .map(end -> end.getKey().partition())
-            .toList();
-    Page<TopicRecord> page = page(query.cursor(), limit, full, ends, shown(full));
+    Ends ends = ends();
+    Page<TopicRecord> page = page(query.cursor(), limit, full, ends.offsets, shown(full));
     return new RecordPage(
         page.records,
         page.cursor,
@@ -142,7 +137,7 @@ public final class RecordScan {
         page.scannedBytes,
         page.remainingOffsets,
         offline,
-        open);
+        ends.openTransactionPartitions);
   }
 
   static Form<TopicRecord> shown(boolean full) {
@@ -161,10 +156,18 @@ public final class RecordScan {
   }
 
   /// The partitions' current end offsets.
-  SortedMap<TopicPartition, Long> ends() {
-    return readsCommitted()
-        ? Lookups.stableOffsets(user.admin(), topic)
-        : Lookups.offsets(user.admin(), topic, Admin.LATEST);
+  Ends ends() {
+    // Asked first, so that a record that is written meanwhile does not count as held back.
+    SortedMap<TopicPartition, Long> highWatermarks =
+        Lookups.offsets(user.admin(), topic, Admin.LATEST);
+    SortedMap<TopicPartition, Long> ends =
+        readsCommitted() ? Lookups.stableOffsets(user.admin(), topic) : highWatermarks;
+    return new Ends(
+        ends,
+        ends.entrySet().stream()
+            .filter(end -> end.getValue() < highWatermarks.getOrDefault(end.getKey(), 0L))
+            .map(end -> end.getKey().partition())
+            .toList());
   }
 
   /// Repeats a page whose records retention has deleted while it was read. A page with a large
@@ -181,7 +184,7 @@ public final class RecordScan {
       call.releaseMemory();
       try (var _ = memory.scan(alone)) {
         var buffer = new FetchBuffer(memory.batchBytesMax(alone));
-        return read(buffer, positions(buffer, cursor, ends), limit, full, ends, form);
+        return read(buffer, positions(cursor, ends), limit, full, ends, form);
       } catch (ToolFailure e) {
         if (e.code() == ErrorCode.MESSAGE_TOO_LARGE && alone) {
           throw new ApiError(
@@ -200,15 +203,15 @@ public final class RecordScan {
   }
 
   private SortedMap<Integer, Long> positions(
-      FetchBuffer buffer, @Nullable String text, SortedMap<TopicPartition, Long> ends) {
+      @Nullable String text, SortedMap<TopicPartition, Long> ends) {
     SortedMap<Integer, Long> positions =
-        text == null ? firstPositions(buffer, ends) : Cursor.parse(text, topic.id());
+        text == null ? firstPositions(ends) : Cursor.parse(text, topic.id());
     if (text == null && reversed) {
       ends.replaceAll((each, end) -> Math.min(end, positions.getOrDefault(each.partition(), end)));
       positions.replaceAll((_, _) -> 0L);
     }
     if (positions.containsValue(Cursor.NOT_BEGUN)) {
-      firstPositions(buffer, ends)
+      firstPositions(ends)
           .forEach((partition, first) -> positions.replace(partition, Cursor.NOT_BEGUN, first));
     }
     offline.forEach(partition -> positions.putIfAbsent(partition, Cursor.NOT_BEGUN));
@@ -312,12 +315,12 @@ public final class RecordScan {
     return parts;
   }
 
-  private SortedMap<Integer, Long> firstPositions(
-      FetchBuffer buffer, SortedMap<TopicPartition, Long> ends) {
+  private SortedMap<Integer, Long> firstPositions(SortedMap<TopicPartition, Long> ends) {
     int inclusive = query.isBackward() ? 1 : 0;
-    Long time = timeMs;
+    // Any later offset may have an earlier timestamp, so a backward scan begins at the end.
+    Long time = query.isBackward() ? null : timeMs;
     Map<TopicPartition, Long> byTime =
-        time == null ? Map.of() : Lookups.offsets(user.admin(), topic, time + inclusive);
+        time == null ? Map.of() : Lookups.offsets(user.admin(), topic, time);
     SortedMap<Integer, Long> positions = new TreeMap<>();
     ends.forEach(
         (partition, end) -> {
@@ -327,9 +330,6 @@ public final class RecordScan {
           } else if (time != null) {
             long offset = byTime.getOrDefault(partition, -1L);
             position = offset < 0 ? end : offset;
-            if (query.isBackward()) {
-              position = reader(partition, buffer).afterLast(time, position, end);
-            }
           }
           positions.put(partition.partition(), position);
         });

@@ -113,9 +113,7 @@ public final class ConsumeCommand implements Callable<Integer> {
   @Option(
       names = "--until",
       paramLabel = "WHERE",
-      description =
-          "In each partition, stop before this offset, or before the first record of this time or"
-              + " later.")
+      description = "Only the records before this offset of each partition, or before this time.")
   @Nullable String until;
 
   @Option(
@@ -215,7 +213,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     RecordFormat printed =
         (json ? RecordFormat.json() : RecordFormat.of(format))
             .with(decoder, keyFormat, valueFormat);
-    BooleanSupplier decodingFailed = () -> decode && schemas.hasRegistryFailed();
+    BooleanSupplier decodingFailed = () -> decode && schemas.hasFailed();
     if (queue != null) {
       work(queue, printed, decodingFailed);
       return 0;

@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
 /// Prints the records that a member of a share group acquires, and acknowledges each once it is
 /// printed. Owned by the command's thread.
 ///
-/// @param decodingFailed whether the schema registry has failed for a record that had to be decoded
+/// @param decodingFailed whether a record that had to be decoded could not be
 record QueueRun(
     ToolLoop loop,
     ShareConsumerSettings settings,

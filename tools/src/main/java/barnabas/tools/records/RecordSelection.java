@@ -40,7 +40,7 @@ record RecordSelection(
   }
 
   /// Whether a record is at or after the time of `--until`.
-  boolean endsAt(Record record) {
+  boolean isTooLate(Record record) {
     return until instanceof StartingPoint.Since(long timeMs) && record.timestampMs() >= timeMs;
   }
 

@@ -21,6 +21,7 @@ public final class CommandSchemas implements RecordDecoder.Schemas {
   private final Terminal terminal;
   private final Set<String> warned = new HashSet<>();
   private @Nullable SchemaLookup lookup;
+  private volatile boolean hasFailed;
 
   public CommandSchemas(
       String command, RegistryOptions where, ConnectionOptions connecting, Terminal terminal) {
@@ -30,9 +31,9 @@ public final class CommandSchemas implements RecordDecoder.Schemas {
     this.terminal = terminal;
   }
 
-  /// Whether a record was not decoded because the registry failed or refused access.
-  public boolean hasRegistryFailed() {
-    return lookup != null && lookup.hasFailed();
+  /// Whether a record that names a schema was not decoded.
+  public boolean hasFailed() {
+    return hasFailed;
   }
 
   @Override
@@ -42,13 +43,18 @@ public final class CommandSchemas implements RecordDecoder.Schemas {
           new SchemaLookup(
               () -> where.connect(connecting), problem -> warn(problem, problem), System::nanoTime);
     }
-    return lookup.find(id, subject);
+    ParsedSchema schema = lookup.find(id, subject);
+    if (schema == null) {
+      hasFailed = true;
+    }
+    return schema;
   }
 
   @Override
   public RecordDecoder.Result convert(WireFormat wire, ParsedSchema schema) {
     RecordDecoder.Result result = RecordDecoder.Schemas.super.convert(wire, schema);
     if (result instanceof RecordDecoder.Invalid invalid) {
+      hasFailed = true;
       String problem = "a record does not match the schema with " + invalid.id();
       warn(problem, problem + " (" + invalid.cause().getMessage() + ")");
     }

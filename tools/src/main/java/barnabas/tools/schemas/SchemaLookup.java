@@ -41,7 +41,6 @@ final class SchemaLookup {
   private @Nullable Registry registry;
   private long retryNanos;
   private boolean suspended;
-  private boolean failed;
 
   private record Key(SchemaId id, String subject) {}
 
@@ -71,16 +70,10 @@ final class SchemaLookup {
       // The next attempt may find another broker's registry.
       registry = null;
       suspended = true;
-      failed = true;
       retryNanos = nanos.getAsLong() + RETRY_NANOS;
       warn.accept("a record seems to name a schema, but " + failure.getMessage());
       return null;
     }
-  }
-
-  /// Whether the registry has ever failed, or refused access.
-  boolean hasFailed() {
-    return failed;
   }
 
   private @Nullable ParsedSchema fetch(Key key) {
@@ -104,7 +97,6 @@ final class SchemaLookup {
       if (Registry.isAbsent(e)) {
         warn.accept("the registry has no schema with " + key.id());
       } else if (e.status() == HTTP_FORBIDDEN) {
-        failed = true;
         warn.accept("the schema with " + key.id() + " can't be read: " + e.getMessage());
       } else {
         throw open.failure(e);

@@ -202,11 +202,13 @@ class EncodedRecordsTest {
 
     CommandResult decoded = broker.run("consume", "binary", "--decode");
 
-    assertThat(decoded.code()).isZero();
+    assertThat(decoded.code()).isOne();
     assertThat(decoded.out()).isEqualTo(raw + ORDER + "\n");
-    assertThat(decoded.err()).contains("no schema with id 1000").hasLineCount(5);
+    assertThat(decoded.err()).contains("no schema with id 1000").hasLineCount(6);
     try (var empty = new OtherRegistry(Map.of("/schemas", "[]"), 40403)) {
-      broker.run("consume", "binary", "--decode", "--schema-registry", empty.url()).done();
+      assertThat(
+              broker.run("consume", "binary", "--decode", "--schema-registry", empty.url()).code())
+          .isOne();
       assertThat(empty.authorizations).hasSizeLessThan(20);
     }
   }

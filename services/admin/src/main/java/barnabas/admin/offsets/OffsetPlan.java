@@ -2,6 +2,7 @@ package barnabas.admin.offsets;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.records.TopicScan;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
@@ -10,6 +11,7 @@ import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.wire.AlterShareGroupOffsetsResponse;
+import barnabas.wire.ErrorCode;
 import barnabas.world.Invariant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -60,7 +62,9 @@ public record OffsetPlan(List<OffsetMove> moves) {
       requireOffset(offset, ends.values());
     }
     Map<TopicPartition, Long> byTime =
-        target instanceof OffsetTarget.Time(long ms) ? Lookups.offsets(admin, topic, ms) : Map.of();
+        target instanceof OffsetTarget.Time time
+            ? Lookups.offsets(admin, topic, time.timeMs())
+            : Map.of();
     List<OffsetMove> moves = new ArrayList<>();
     starts.forEach(
         (partition, start) -> {
@@ -70,7 +74,8 @@ public record OffsetPlan(List<OffsetMove> moves) {
           Long wanted =
               switch (target) {
                 case OffsetTarget.Offset(long offset) -> offset;
-                case OffsetTarget.Time _ -> atTime < 0 ? end : atTime;
+                case OffsetTarget.Time(long ms) ->
+                    atTime < 0 ? end : afterOlder(admin, partition, atTime, end, ms);
                 case OffsetTarget.Shift(long by) ->
                     before == null ? null : before + Math.min(by, end - before);
               };
@@ -80,6 +85,36 @@ public record OffsetPlan(List<OffsetMove> moves) {
           }
         });
     return new OffsetPlan(moves);
+  }
+
+  /// A broker's search by time also finds transaction markers, which have the time of the commit,
+  /// so older records may follow. A user who may not read the topic gets the broker's offset.
+  private static long afterOlder(
+      BlockingAdmin admin, TopicPartition partition, long found, long end, long timeMs) {
+    long[] next = {found};
+    try {
+      long stable =
+          admin
+              .<SortedMap<TopicPartition, Long>>ask(
+                  (one, reply) -> one.listStableOffsets(Map.of(partition, Admin.LATEST), reply))
+              .getOrDefault(partition, end);
+      new TopicScan(admin)
+          .range(
+              partition,
+              found,
+              Math.min(end, stable),
+              Long.MAX_VALUE,
+              (_, record) -> {
+                boolean isOlder = record.timestampMs() >= 0 && record.timestampMs() < timeMs;
+                next[0] = isOlder ? record.offset() + 1 : next[0];
+                return isOlder;
+              });
+    } catch (ToolFailure failure) {
+      if (failure.code() != ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+        throw failure;
+      }
+    }
+    return next[0];
   }
 
   /// Other offsets are clamped to the log, but a clamped time would skip or delete all records.
