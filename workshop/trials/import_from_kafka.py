@@ -87,7 +87,7 @@ def with_kills(source, target, there, here, pause_s, output):
         auditor.join()
         time.sleep(2)
         application.end()
-        say(run(here, "import", "finish", "--from", there, "--quiet-time", "2s"))
+        say(run(here, "import", "finish", "--from", there, "--quiet-time", "2s", "--allow-repeats"))
         assert follower.wait(30) == 0
     finally:
         follower.kill()

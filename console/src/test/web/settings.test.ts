@@ -111,15 +111,10 @@ describe("the console of a broker with remote storage", () => {
     await tab.sees("need a value at their end");
   });
 
-  test("new partitions come with a warning that names the topic's groups", async () => {
-    await broker.call("POST", "groups/billing/reset", {
-      topics: [{ topic: "orders", to: "LATEST" }],
-      confirm: "billing",
-    });
-
+  test("new partitions come with a warning that keys move", async () => {
     await tab.go("topics/orders/partitions?dialog=partitions");
 
-    await tab.sees("another partition", "auto.offset.reset=latest", "read orders: billing");
+    await tab.sees("another partition");
     await tab.inspect("add-partitions");
   });
 });

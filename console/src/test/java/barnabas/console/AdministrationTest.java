@@ -368,6 +368,27 @@ class AdministrationTest {
     api.send("DELETE topics/dead-letters.small?confirm=dead-letters.small", "").done();
   }
 
+  @Test
+  void aDeadLetterIsSentAgainOnce() {
+    api.send("POST topics", "{'name':'letters','partitions':1}").done();
+    api.send("POST topics/letters/records", "{'records':[{'value':{'text':'a'}}]}").done();
+    try (Cluster cluster = node.cluster();
+        var worker = cluster.queueConsumer(Map.of("group.id", "post"))) {
+      worker.subscribe("letters");
+      worker.poll(Duration.ofMinutes(1)).getFirst().reject().join();
+    }
+    api.once("queues/post/dead-letters", answer -> answer.text().contains("letters\":[{"));
+    String resend = "{'filter':{},'confirm':'post'}";
+
+    assertThat(api.send("POST queues/post/resend", resend).done().path("sent").asInt()).isOne();
+    assertThat(api.send("POST queues/post/resend", resend).done().path("sent").asInt()).isZero();
+
+    api.send("DELETE groups/post?confirm=post&force=true", "").done();
+    for (String topic : List.of("letters", "post.dlq", "post.dlq.resent")) {
+      api.send("DELETE topics/" + topic + "?confirm=" + topic, "").done();
+    }
+  }
+
   private static JsonNode setting(String name) {
     return api.get("topics/t/settings")
         .path("settings")

@@ -208,7 +208,9 @@ public final class RestoreCommand implements Callable<Integer> {
     Set<TopicPartition> partitions = new HashSet<>();
     topics.forEach(topic -> partitions.addAll(topic.definition().partitions()));
     List<String> groups =
-        replay.groupsWithoutOffsets(partitions).stream().filter(each -> !kept.has(each)).toList();
+        replay.groupsWithoutOffsets(partitions).stream()
+            .filter(each -> !kept.has(each) && !InternalTopic.isOfService(each))
+            .toList();
     if (!groups.isEmpty()) {
       gaps.add(
           "the groups %s have no offsets of that time, and may skip the restored records"

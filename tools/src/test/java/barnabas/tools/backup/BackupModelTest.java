@@ -149,7 +149,7 @@ class BackupModelTest {
       backup.join().done();
     }
 
-    target.run("restore --until " + time + " " + place()).done();
+    target.run("restore --allow-incomplete --until " + time + " " + place()).done();
     assertSame("the restore with --until", new ClientView(target).read(), before);
     deleteCopies(target);
     target.run("restore " + place()).done();

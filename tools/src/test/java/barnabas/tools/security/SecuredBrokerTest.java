@@ -205,7 +205,8 @@ class SecuredBrokerTest {
 
     as(file, "", "users list -X sasl.mechanism=SCRAM-SHA-256").done();
     as(file, "", "users list -X sasl.mechanism=SCRAM-SHA-512").done();
-    as(file, "", "users remove --force " + user).done();
+    assertThat(as(file, "", "users remove --force " + user).refused()).contains("--keep-acls");
+    as(file, "", "users remove --force --keep-acls " + user).done();
     assertThat(administer("users list").out()).doesNotContain(user);
   }
 

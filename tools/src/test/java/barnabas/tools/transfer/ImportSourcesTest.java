@@ -34,14 +34,16 @@ class ImportSourcesTest extends TwoClusters {
   }
 
   @Test
-  void otherAccessToResourcesWithoutAnAclIsNoted() throws Exception {
+  void lessAccessToResourcesWithoutAnAclIsNotedAndMoreIsRefused() throws Exception {
     try (Broker open = withHiddenTopic();
         var plain = new Broker(folder.resolve("plain"))) {
       assertThat(notes(target, "--dry-run --exclude secret", open.address))
           .contains("has true, so clients will lose");
       assertThat(notes(target, "--once --exclude secret", open.address)).contains("will lose");
       assertThat(notes(target, "--dry-run", plain.address)).contains("has no authorizer");
-      assertThat(notes(open, "--dry-run", source.address)).contains("will gain");
+      assertThat(run(open, "import --dry-run --from " + source.address).err())
+          .contains("everyone could read", "--without-acls");
+      assertThat(notes(open, "--dry-run --without-acls", source.address)).contains("will gain");
       assertThat(notes(target, "--dry-run", source.address))
           .doesNotContain("allow.everyone", "can't check");
       assertThat(notes(plain, "--dry-run", source.address)).doesNotContain("allow.everyone");
@@ -56,7 +58,8 @@ class ImportSourcesTest extends TwoClusters {
       run(open, "acls add --user alice --role viewer --topic __consumer_offsets").done();
 
       assertThat(before).doesNotContain("__consumer_offsets");
-      for (String step : new String[] {"--dry-run", "--once", "finish --quiet-time 0s"}) {
+      for (String step :
+          new String[] {"--dry-run", "--once", "finish --quiet-time 0s --allow-incomplete"}) {
         assertThat(notes(target, step + " --exclude secret", open.address))
             .contains("may not describe __consumer_offsets");
       }

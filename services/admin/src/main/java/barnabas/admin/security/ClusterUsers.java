@@ -46,6 +46,11 @@ public final class ClusterUsers {
   public static List<Acl> remove(BlockingAdmin admin, String user, boolean keepsAcls) {
     List<Credential> credentials = existing(admin, user);
     List<Acl> allowed = keepsAcls ? List.of() : allowing(admin, Subjects.USER + user);
+    if (!allowed.isEmpty() && admin.authenticatesAs(user)) {
+      // Either removal would end this client's right to make the other.
+      throw new ToolFailure(
+          user + " can't remove both itself and its ACLs; use another user, or give --keep-acls");
+    }
     if (!admin.isDryRun()) {
       new ClusterAcls(admin).remove(allowed);
     }

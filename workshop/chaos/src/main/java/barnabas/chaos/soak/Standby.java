@@ -77,7 +77,7 @@ final class Standby {
   /// Promotes the standby while the cluster is still written to. Each group's results must then end
   /// exactly at its offsets.
   void promote() throws Exception {
-    run("promote", "--execute");
+    run("promote", "--force", "--execute");
     for (String group : EXACTLY_ONCE) {
       try (var consumer = consumer("group.id=" + group)) {
         Map<Integer, Long> ends = endsOfLanes(consumer, group);
