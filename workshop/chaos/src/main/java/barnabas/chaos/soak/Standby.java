@@ -113,9 +113,11 @@ final class Standby {
     return ends;
   }
 
-  private void run(String command, String option) throws Exception {
+  private void run(String command, String... options) throws Exception {
+    String tool = cluster.file("build/barnabas").toString();
     cluster.run(
-        cluster.file("build/barnabas").toString(), "standby", command, option, "-b", address());
+        Stream.concat(Stream.of(tool, "standby", command, "-b", address()), Stream.of(options))
+            .toArray(String[]::new));
   }
 
   private String address() {
