@@ -290,6 +290,23 @@ class HoldsTest extends HeldTopicRig {
   }
 
   @Test
+  void heldRemoteTombstonesAreCompactedAgainOnlyWhenTheirReaderHasMoved() {
+    start(1, 1, Map.of());
+    create(COMPACTED + " " + TIERED + " retention.holds=slow");
+    write(2);
+    commit("slow", 0);
+    nodes.world.runFor(4 * RETENTION_MS);
+    long manifest = manifestNumber();
+
+    nodes.world.runFor(4 * RETENTION_MS);
+    assertThat(manifestNumber()).isEqualTo(manifest);
+
+    commit("slow", 2);
+    nodes.world.runFor(3 * RETENTION_MS);
+    assertThat(removedOffsets()).allMatch(offset -> offset > 0);
+  }
+
+  @Test
   void aTableHoldsByDefaultWithoutAStoredConfig() {
     start(1, 1, Map.of());
     nodes.createTopic("made", 1, Holds.TABLE, "true");
@@ -340,6 +357,10 @@ class HoldsTest extends HeldTopicRig {
     nodes.start(leader);
     write(6);
     return epoch;
+  }
+
+  private long manifestNumber() {
+    return nodes.poll(1, "t", 0, each -> each.leadership().remote().number());
   }
 
   private boolean isLoaded(int id) {

@@ -45,6 +45,7 @@ public final class BatchCompaction {
   private long recordsSeen;
   private long recordsKept;
   private long tombstonesGoMs = Long.MAX_VALUE;
+  private long readerCheckMs = Long.MAX_VALUE;
 
   /// @param keys identifies the superseded records
   /// @param nowMs the time against which delete horizons are checked
@@ -91,6 +92,7 @@ public final class BatchCompaction {
     copy.recordsSeen = recordsSeen;
     copy.recordsKept = recordsKept;
     copy.tombstonesGoMs = tombstonesGoMs;
+    copy.readerCheckMs = readerCheckMs;
     return copy;
   }
 
@@ -230,7 +232,8 @@ public final class BatchCompaction {
       return false;
     }
     long retryMs = Math.max(horizonMs, nowMs + 1 + (nowMs - batch.baseTimestamp()) / 4);
-    tombstonesGoMs = Math.min(tombstonesGoMs, Math.min(retryMs, latestMs));
+    readerCheckMs = Math.min(readerCheckMs, retryMs);
+    tombstonesGoMs = Math.min(tombstonesGoMs, latestMs);
     return true;
   }
 
@@ -271,6 +274,11 @@ public final class BatchCompaction {
 
   /// When the first retained tombstone may be removed; Long.MAX_VALUE if there are none.
   public long tombstonesGoMs() {
+    return Math.min(tombstonesGoMs, readerCheckMs);
+  }
+
+  /// The same if the hold stays as it is.
+  public long tombstonesGoWithSameHoldMs() {
     return tombstonesGoMs;
   }
 

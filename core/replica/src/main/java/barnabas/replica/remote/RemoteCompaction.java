@@ -130,6 +130,14 @@ public final class RemoteCompaction {
     return nextDueMs;
   }
 
+  /// After a whole pass, the time before which another would change nothing, unless the log or the
+  /// hold changes; 0 if that is not known.
+  public long idleUntilMs() {
+    return compaction != null && compaction.heldOffset() == Long.MAX_VALUE
+        ? compaction.tombstonesGoWithSameHoldMs()
+        : 0;
+  }
+
   private static boolean isDue(
       CompactionConfig config, RemotePointer.Summary log, long cleanableBytes, long nowMs) {
     long cleanBytes = log.bytes() - log.dirtyBytes();

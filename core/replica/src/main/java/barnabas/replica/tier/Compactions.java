@@ -1,6 +1,7 @@
 package barnabas.replica.tier;
 
 import barnabas.log.CompactionConfig;
+import barnabas.log.retention.Hold;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.replica.common.LocalReplica;
 import barnabas.replica.common.Tiers;
@@ -107,7 +108,8 @@ final class Compactions {
     return isCompacted(replica)
         && !(pauses.get(replica) instanceof Pause pause
             && context.nowMs() <= pause.untilMs
-            && pause.config.equals(config(replica)))
+            && pause.config.equals(config(replica))
+            && (pause.input == null || pause.input.equals(new Input(replica))))
         && RemoteCompaction.mayBeDue(
             config(replica), replica.leadership().remote().manifest(), context.nowMs())
         && context.host().mayCompact();
@@ -129,8 +131,20 @@ final class Compactions {
   }
 
   /// No pass begins until a time, unless the configs change.
+  ///
+  /// @param input a change of this ends the pause too; null if none does
   private record Pause(
-      long untilMs, long lengthMs, CompactionConfig config, @Nullable String problem) {}
+      long untilMs,
+      long lengthMs,
+      CompactionConfig config,
+      @Nullable String problem,
+      @Nullable Input input) {}
+
+  private record Input(long manifestNumber, Hold hold) {
+    Input(LocalReplica replica) {
+      this(replica.leadership().remote().number(), replica.hold());
+    }
+  }
 
   /// The running pass.
   final class Pass {
@@ -138,6 +152,7 @@ final class Compactions {
     private final LocalReplica replica;
     private final int leaderEpoch;
     private final int holdRevocations;
+    private final Hold hold;
     private final CompactionConfig config;
     private final RemotePointer.Summary began;
     private final long beganMs = context.nowMs();
@@ -150,6 +165,7 @@ final class Compactions {
       this.replica = replica;
       this.leaderEpoch = replica.leadership().leaderEpoch();
       this.holdRevocations = replica.holdRevocations();
+      this.hold = replica.hold();
       this.config = config(replica);
       this.began = replica.leadership().remote().manifest();
       var limits =
@@ -158,7 +174,7 @@ final class Compactions {
               context.host().setting("log.cleaner.dedupe.buffer.size"),
               replica.settings().tier().objectBytes(),
               replica.settings().tier().retentionMs());
-      this.work = new RemoteCompaction(config, limits, began, replica.hold());
+      this.work = new RemoteCompaction(config, limits, began, hold);
       long keysMax =
           Math.min(Integer.MAX_VALUE, began.endOffset() - began.compaction().cleanOffset());
       heap.set(Math.min(limits.heapBytes(), HEAP_BYTES_PER_KEY * keysMax + 3 * began.bytes()));
@@ -188,7 +204,7 @@ final class Compactions {
             Math.max(
                 FAILED_PAUSE_FACTOR * (context.nowMs() - beganMs),
                 Math.min(2 * lastMs, DOUBLED_PAUSE_MS_MAX));
-        pauses.put(replica, new Pause(context.nowMs() + pauseMs, pauseMs, config, problem));
+        pauses.put(replica, new Pause(context.nowMs() + pauseMs, pauseMs, config, problem, null));
       }
       proceed();
     }
@@ -196,11 +212,16 @@ final class Compactions {
     private void finish() {
       over = true;
       if (work.nextDueMs() > 0) {
-        pauses.put(replica, new Pause(work.nextDueMs(), 0, config, null));
+        pauses.put(replica, new Pause(work.nextDueMs(), 0, config, null, null));
         return;
       }
       pauses.remove(replica);
       RemotePointer.Summary now = replica.leadership().remote().manifest();
+      if (now.dirtyBytes() == 0 && work.idleUntilMs() > now.compaction().purgeDueMs()) {
+        // Only the reader's progress would let a pass remove more.
+        pauses.put(
+            replica, new Pause(work.idleUntilMs(), 0, config, null, new Input(now.number(), hold)));
+      }
       LOG.info(
           "{}: compacted remote storage up to offset {}: {} bytes before, {} now",
           replica.name(),
