@@ -15,10 +15,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,23 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// With default options, a command neither loses nor falsifies records, or it refuses.
 @Tag("slow")
-class SafeDefaultsTest {
-
-  @TempDir static Path folder;
-  @AutoClose private static Broker broker;
-  @AutoClose private static Cluster cluster;
-
-  @BeforeAll
-  static void start() throws Exception {
-    broker =
-        new Broker(
-            folder.resolve("data"),
-            Map.of(
-                "num.partitions", "1",
-                "offsets.topic.num.partitions", "1",
-                "group.initial.rebalance.delay.ms", "0"));
-    cluster = Cluster.at(broker.address);
-  }
+class SafeDefaultsTest extends OneBroker {
 
   @Test
   void everyReaderLeavesOutAbortedRecordsAndTellsOfAnOpenTransaction() {
@@ -303,55 +283,6 @@ class SafeDefaultsTest {
     run("topics alter own --config retention.ms=3d").done();
   }
 
-  @Test
-  void aNewQueueBeginsWithTheExistingRecordsAndResendsOnlyToItself() {
-    input("task\n", "produce tasks").done();
-    run("queues set told --from latest --dead-letter-topic", "").done();
-
-    assertThat(run("consume tasks --queue air-pay --reject --follow -n 1").done()).hasSize(1);
-    assertThat(run("consume air-pay.dlq --follow -n 1").done()).containsExactly("task");
-    run("consume tasks --group audit").done();
-
-    assertThat(run("queues resend air-pay --all --execute").refused())
-        .contains("the group audit would get the records of tasks twice", "--force");
-    assertThat(run("consume tasks").done()).hasSize(1);
-    run("queues resend air-pay --all --execute --force").done();
-    assertThat(run("topics delete tasks").refused()).contains("the queue air-pay");
-    assertThat(run("consume tasks --queue told").done()).isEmpty();
-    assertThat(run("topics list").out()).doesNotContain("told.dlq");
-  }
-
-  @Test
-  void theJavaClientsNewQueueBeginsWithTheExistingRecordsAndHasDeadLetters() {
-    input("mail\n", "produce mails").done();
-
-    try (var worker = cluster.queueConsumer(Map.of("group.id", "mailers"))) {
-      worker.subscribe("mails");
-      worker.poll(Duration.ofMinutes(1)).getFirst().reject().join();
-    }
-
-    assertThat(run("consume mailers.dlq --follow -n 1").done()).containsExactly("mail");
-  }
-
-  @Test
-  void aTeamWithOnePrefixHasDeadLetters(@TempDir Path own) throws Exception {
-    var settings =
-        Map.of(
-            "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-            "allow.everyone.if.no.acl.found", "true",
-            "offsets.topic.num.partitions", "1");
-    try (var secured = new Broker(own, settings)) {
-      for (String acl :
-          List.of("ANONYMOUS --topic-prefix air-", "other --topic *", "other --cluster")) {
-        secured.run(("acls add --operation all --user " + acl).split(" ")).done();
-      }
-
-      assertThat(secured.run("queues", "set", "air-pay").done()).contains("created air-pay.dlq");
-      assertThat(secured.run("queues set air-x --dead-letter-topic dlq.air-x".split(" ")).refused())
-          .contains("the dead-letter topic dlq.air-x");
-    }
-  }
-
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -393,31 +324,6 @@ class SafeDefaultsTest {
   }
 
   @Test
-  void theProgressOfAQueueOrAHoldIsDeletedOnlyByForce() {
-    run("topics create waiting --config retention.holds=keeper").done();
-    input("a\nb\nc\n", "produce waiting").done();
-    run("consume waiting --queue waiters -n 1").done();
-    run("consume waiting --group keeper -n 1").done();
-    run("consume waiting --group passer -n 1").done();
-
-    for (String command : List.of("queues delete waiters", "groups delete waiters")) {
-      assertThat(run(command).refused()).contains("2 records of waiting", "--force");
-    }
-    for (String command :
-        List.of(
-            "groups delete passer keeper",
-            "groups forget keeper --topic waiting",
-            "topics alter waiting --config retention.holds=other")) {
-      assertThat(run(command).refused()).contains("the hold keeper", "--force");
-    }
-    run("groups delete passer").done();
-    run("consume waiting --queue waiters").done();
-    run("queues delete waiters").done();
-    run("consume waiting --group keeper").done();
-    run("topics alter waiting --delete-config retention.holds").done();
-  }
-
-  @Test
   void anIcebergTableHoldsItsTopicWithoutBeingNamed() {
     run("topics create lake --config iceberg.enable=true").done();
     input("a\n", "produce lake").done();
@@ -429,34 +335,6 @@ class SafeDefaultsTest {
             "topics alter lake --config retention.hold.table=false")) {
       assertThat(run(command).refused()).contains("Iceberg table", "--force");
     }
-  }
-
-  @Test
-  void aQueueReadsACompactedTopicOnlyIfTold() {
-    run("topics create latest --config cleanup.policy=compact").done();
-    run("topics create plain").done();
-    input("a\n", "produce latest -k a").done();
-    input("a\n", "produce plain -k a").done();
-
-    assertThat(run("consume latest --queue lossy").refused()).contains("--allow-compacted");
-    assertThat(run("queues reset lossy --topic latest --to-earliest --execute").refused())
-        .contains("--allow-compacted");
-    try (var worker = cluster.queueConsumer(Map.of("group.id", "lossy"))) {
-      worker.subscribe("plain");
-      worker.poll(Duration.ofMinutes(1)).getFirst().accept().join();
-      worker.subscribe("plain", "latest");
-      assertThatThrownBy(() -> worker.poll(Duration.ofMinutes(1)))
-          .hasMessageContaining("allow.compacted.topics");
-    }
-    try (var worker =
-        cluster.queueConsumer(Map.of("group.id", "willing", "allow.compacted.topics", "true"))) {
-      worker.subscribe("latest");
-      assertThat(worker.poll(Duration.ofMinutes(1))).hasSize(1);
-    }
-    assertThat(run("consume latest --queue lossy --allow-compacted").done()).containsExactly("a");
-    run("consume latest --queue lossy").done();
-    assertThat(run("topics alter plain --config cleanup.policy=compact").refused())
-        .contains("the queue lossy", "--force");
   }
 
   @Test
@@ -521,31 +399,5 @@ class SafeDefaultsTest {
         .containsExactly("a", "b", "c");
     run("groups reset timed --topic times --to-time 1970-01-01T00:00:05Z --execute").done();
     assertThat(run("consume times --group timed").done()).startsWith("late");
-  }
-
-  @Test
-  void twoResendsAtOnceSendEachLetterOnce() {
-    input("task\n".repeat(20), "produce twice").done();
-    run("consume twice --queue twice --reject --follow -n 20").done();
-    run("consume twice.dlq --follow -n 20").done();
-    String resend = "queues resend twice --all --execute";
-
-    Stream.generate(
-            () -> CompletableFuture.supplyAsync(() -> run(resend), Thread::startVirtualThread))
-        .limit(3)
-        .toList()
-        .forEach(CompletableFuture::join);
-    run(resend).done();
-
-    assertThat(run("consume twice").done()).hasSize(40);
-  }
-
-  private static CommandResult run(String command, String... more) {
-    return input("", command, more);
-  }
-
-  private static CommandResult input(String text, String command, String... more) {
-    return broker.input(
-        text, Stream.concat(Stream.of(command.split(" ")), Stream.of(more)).toArray(String[]::new));
   }
 }

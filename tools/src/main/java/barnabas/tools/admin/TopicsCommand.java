@@ -250,17 +250,22 @@ public record TopicsCommand(Terminal terminal) {
                   .flatMap(List::stream)
                   .toList());
       if (addition != null) {
-        addition.execute();
-        terminal.result(
-            topic + " has " + Counts.partitions(addition.total()),
-            Map.of("topic", topic, "partitions", addition.total()));
-        terminal.message(
-            "warning: new records of a key may go to another partition than its earlier ones, and can then be read before them");
+        addPartitions(addition);
       }
       if (!changes.isEmpty()) {
         ConfigsCommand.alter(terminal, admin, resource, changes);
       }
     }
+  }
+
+  private void addPartitions(PartitionAddition addition) {
+    String topic = addition.topic().name();
+    addition.execute();
+    terminal.result(
+        topic + " has " + Counts.partitions(addition.total()),
+        Map.of("topic", topic, "partitions", addition.total()));
+    terminal.message(
+        "warning: new records of a key may go to another partition than its earlier ones, and can then be read before them");
   }
 
   @Command(

@@ -6,18 +6,19 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.offsets.GroupDescription;
 import barnabas.admin.offsets.OffsetPlan;
-import barnabas.admin.queues.QueueSettings;
 import barnabas.admin.records.Retention;
 import barnabas.admin.records.TopicScan;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
+import barnabas.client.ConfigAdmin;
 import barnabas.client.GroupAdmin;
 import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.Holds;
+import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListGroupsResponse;
 import barnabas.wire.SqlNames;
@@ -121,8 +122,7 @@ public final class TopicReaders {
         .filter(ServiceReaders.Reader::keepsKeys)
         .forEach(reader -> keyed.add(reader.name() + " has one row for each key"));
     for (String queue : queues()) {
-      if (QueueSettings.ifAllowed(admin, queue) instanceof QueueSettings own
-          && own.orderedByKey()) {
+      if (isOrdered(queue)) {
         keyed.add("the queue " + queue + " keeps the order of each key");
       }
     }
@@ -214,6 +214,21 @@ public final class TopicReaders {
   private Stream<ListGroupsResponse.ListedGroup> consumerGroups() {
     return groups.stream()
         .filter(group -> !Lookups.isQueue(group) && !InternalTopic.isOfService(group.groupId()));
+  }
+
+  /// A queue whose configs the user may not read may be ordered.
+  private boolean isOrdered(String queue) {
+    DescribeConfigsResult described =
+        admin.askUnless(
+            List.of(ErrorCode.GROUP_AUTHORIZATION_FAILED),
+            DescribeConfigsResult.DEFAULT,
+            (one, reply) -> one.configs().describe(ConfigAdmin.Resource.group(queue), reply));
+    return described.configs().isEmpty()
+        || described.configs().stream()
+            .anyMatch(
+                each ->
+                    each.name().equals("share.key.ordering.enable")
+                        && Boolean.parseBoolean(each.value()));
   }
 
   private boolean mayHaveRecords() {
