@@ -74,16 +74,7 @@ final class HealthTest {
           "CREATE STREAM doomed (n INT) WITH (KAFKA_TOPIC='doomed', VALUE_FORMAT='JSON', PARTITIONS=1);"
               + " CREATE STREAM copy AS SELECT * FROM doomed;");
       cli.run("topics delete doomed --force");
-      // Both queries give no row, but only the join fails to use its records.
-      cli.runWithInput("a:{\"at\":1}\n".repeat(20), "produce early --key-separator :");
-      cli.runWithInput("a:{}\n", "produce names --key-separator :");
-      cli.run(
-          "sql",
-          """
-          CREATE STREAM early (k STRING KEY, at BIGINT) WITH (KAFKA_TOPIC='early', VALUE_FORMAT='JSON', TIMESTAMP='at');
-          CREATE TABLE names (k STRING PRIMARY KEY, name STRING) WITH (KAFKA_TOPIC='names', VALUE_FORMAT='JSON');
-          CREATE STREAM named AS SELECT early.k, name FROM early JOIN names ON early.k = names.k;
-          CREATE STREAM filtered AS SELECT * FROM early WHERE at < 0;""");
+      startJoinAndFilter();
       Files.move(store, folder.resolve("unmounted"));
       cli.runWithInput("1\n", "produce tiered");
 
@@ -187,6 +178,19 @@ final class HealthTest {
       Scenarios.await("no problem", () -> cli.json("cluster").get("problems").isEmpty());
       assertThat(cli.json("standby status").get("role").asText()).isEqualTo("primary");
     }
+  }
+
+  /// Both queries give no row, but only the join fails to use its records.
+  private void startJoinAndFilter() {
+    cli.runWithInput("a:{\"at\":1}\n".repeat(20), "produce early --key-separator :");
+    cli.runWithInput("a:{}\n", "produce names --key-separator :");
+    cli.run(
+        "sql",
+        """
+          CREATE STREAM early (k STRING KEY, at BIGINT) WITH (KAFKA_TOPIC='early', VALUE_FORMAT='JSON', TIMESTAMP='at');
+          CREATE TABLE names (k STRING PRIMARY KEY, name STRING) WITH (KAFKA_TOPIC='names', VALUE_FORMAT='JSON');
+          CREATE STREAM named AS SELECT early.k, name FROM early JOIN names ON early.k = names.k;
+          CREATE STREAM filtered AS SELECT * FROM early WHERE at < 0;""");
   }
 
   private Broker start(List<String> listeners, String settings) throws IOException {

@@ -27,6 +27,10 @@ record StoredCheckpoint(Job job, int steps, List<String> state) {
   private static final String TYPES =
       "COLLECT_LIST(STRUCT(a := n % 2 = 0, b := TO_BYTES(f, 'utf8'), c := FROM_UNIXTIME(n), d := FROM_DAYS(n % 999),"
           + " e := CAST('01:02:03' AS TIME), g := MAP(f := ARRAY[n]), h := CAST(NULL AS INT)))";
+  private static final String NULL_GROUP =
+      "CREATE TABLE o WITH (KEY_FORMAT='JSON') AS SELECT NULLIF(n % 2, 0) AS odd, "
+          + REVERSIBLE
+          + " FROM t GROUP BY NULLIF(n % 2, 0)";
   private static final String BY_KEY = " FROM s WINDOW %s GROUP BY k EMIT %s";
   private static final String WITHIN = " r WITHIN 20 MILLISECONDS %s ON s.k = r.k";
 
@@ -79,12 +83,7 @@ record StoredCheckpoint(Job job, int steps, List<String> state) {
                     + WITHIN.formatted("")
                     + " FULL JOIN s z WITHIN 20 MILLISECONDS ON s.k = z.k",
                 Language.V4),
-            paragraph(
-                20,
-                "CREATE TABLE o WITH (KEY_FORMAT='JSON') AS SELECT NULLIF(n % 2, 0) AS odd, "
-                    + REVERSIBLE
-                    + " FROM t GROUP BY NULLIF(n % 2, 0)",
-                Language.V6));
+            paragraph(20, NULL_GROUP, Language.V6));
     Path file = Path.of(arguments[0]);
     List<String> fresh = new ArrayList<>(paragraphs);
     try (Stream<Path> others = Files.list(file.toAbsolutePath().getParent())) {

@@ -2,6 +2,7 @@ package barnabas.sql.service;
 
 import barnabas.sql.expression.Source;
 import barnabas.sql.service.Caller.Permission;
+import barnabas.sql.service.Catalog.QueryEntry;
 import barnabas.sql.service.Catalog.SourceEntry;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.Field;
@@ -59,6 +60,17 @@ final class Access {
     if (!owner.equals(caller.principal())) {
       require(caller, Permission.WRITE, source);
     }
+  }
+
+  /// A query after PAUSE or RESUME. One that was created without authentication gets the user who
+  /// resumes it as its owner.
+  static QueryEntry controlled(Caller caller, QueryEntry query, boolean paused) {
+    if (paused || !query.owner().equals(Caller.ANONYMOUS) || caller.host().isEmpty()) {
+      return new QueryEntry(query.job(), query.parsed(), paused, query.owner(), query.host());
+    }
+    query.parsed().sources().forEach(each -> caller.require(Permission.READ, each.topic()));
+    caller.require(Permission.WRITE, query.sink().topic());
+    return new QueryEntry(query.job(), query.parsed(), false, caller.principal(), caller.host());
   }
 
   /// After IF NOT EXISTS a script goes on to use the name, so another user's stream or table must

@@ -260,23 +260,8 @@ record Changes(
     return store(
         command,
         paused ? "Query paused." : "Query resumed.",
-        queries.stream().map(each -> paused ? paused(each) : resumed(each)).toList(),
+        queries.stream().map(each -> Access.controlled(session.caller(), each, paused)).toList(),
         List.of());
-  }
-
-  private static QueryEntry paused(QueryEntry query) {
-    return new QueryEntry(query.job(), query.parsed(), true, query.owner(), query.host());
-  }
-
-  /// A query that was created without authentication gets the caller as its owner.
-  private QueryEntry resumed(QueryEntry query) {
-    Caller caller = session.caller();
-    if (!query.owner().equals(Caller.ANONYMOUS) || caller.host().isEmpty()) {
-      return new QueryEntry(query.job(), query.parsed(), false, query.owner(), query.host());
-    }
-    query.parsed().sources().forEach(each -> caller.require(Permission.READ, each.topic()));
-    caller.require(Permission.WRITE, query.sink().topic());
-    return new QueryEntry(query.job(), query.parsed(), false, caller.principal(), caller.host());
   }
 
   private Answer.Done declare(
@@ -377,21 +362,11 @@ record Changes(
               + sink.topic()
               + "' that it writes to, in an endless loop. Give it another KAFKA_TOPIC.");
     }
-    String deadLetters = SourceTopics.deadLettersOf(sink);
-    List<Source> read =
-        sources.stream()
-            .map(
-                each ->
-                    !checked.language().isAtLeast(Language.V6)
-                            || each.deadLetters() != null
-                            || each.topic().equals(deadLetters)
-                        ? each
-                        : each.withDeadLetters(deadLetters))
-            .toList();
     var sourceTopics = new SourceTopics(topics, session.caller());
-    if (!read.equals(sources)) {
-      sourceTopics.requireDeadLetters(deadLetters);
-    }
+    List<Source> read =
+        checked.language().isAtLeast(Language.V6)
+            ? sourceTopics.withDeadLetters(sources, sink)
+            : sources;
     var graph = new QueryGraph(catalog);
     List<String> statements =
         Jobs.statements(
@@ -483,11 +458,7 @@ record Changes(
   /// @param put the query, and its sink if it creates one
   private Answer.Done storeQuery(String command, QueryEntry query, List<Catalog.Entry> put) {
     String id = query.job().id();
-    String deadLetters = SourceTopics.deadLettersOf(query.sink());
-    if (query.parsed().sources().stream()
-        .anyMatch(each -> deadLetters.equals(each.deadLetters()))) {
-      new SourceTopics(topics, session.caller()).createDeadLetters(deadLetters);
-    }
+    new SourceTopics(topics, session.caller()).createDeadLetters(query);
     List<Catalog.Entry> all = new ArrayList<>(put);
     if (catalog.query(id) == null) {
       new QueryOffsets(topics).announce(query);

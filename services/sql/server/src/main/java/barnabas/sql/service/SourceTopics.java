@@ -5,6 +5,7 @@ import barnabas.sql.service.Caller.Permission;
 import barnabas.sql.topic.TopicConfigs;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.SqlRefusal;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -27,7 +28,7 @@ record SourceTopics(Topics topics, Caller caller) {
 
   /// The dead-letter topic of the queries that write a stream or table. The usual name begins like
   /// their result's, so that an ACL for a prefix covers both.
-  static String deadLettersOf(Source sink) {
+  private static String deadLettersOf(Source sink) {
     return Objects.requireNonNullElse(sink.deadLetters(), sink.topic() + ".dlq");
   }
 
@@ -89,8 +90,34 @@ record SourceTopics(Topics topics, Caller caller) {
     }
   }
 
-  /// Checks that the caller may write and create the dead-letter topic of a query.
-  void requireDeadLetters(String topic) {
+  /// A query's sources, each with a dead-letter topic unless it reads the query's own.
+  ///
+  /// @throws SqlRefusal unless the caller may write and create that topic
+  List<Source> withDeadLetters(List<Source> sources, Source sink) {
+    String topic = deadLettersOf(sink);
+    List<Source> read =
+        sources.stream()
+            .map(
+                each ->
+                    each.deadLetters() != null || each.topic().equals(topic)
+                        ? each
+                        : each.withDeadLetters(topic))
+            .toList();
+    if (!read.equals(sources)) {
+      requireDeadLetters(topic);
+    }
+    return read;
+  }
+
+  /// Creates the topic of [#withDeadLetters], if the query needs it.
+  void createDeadLetters(Catalog.QueryEntry query) {
+    String topic = deadLettersOf(query.sink());
+    if (query.parsed().sources().stream().anyMatch(each -> topic.equals(each.deadLetters()))) {
+      createDeadLetters(topic);
+    }
+  }
+
+  private void requireDeadLetters(String topic) {
     try {
       requireWritable(caller, Permission.WRITE, topic);
       if (topics.find(topic) == null) {
@@ -105,7 +132,7 @@ record SourceTopics(Topics topics, Caller caller) {
   }
 
   /// Does nothing if the topic exists.
-  void createDeadLetters(String topic) {
+  private void createDeadLetters(String topic) {
     if (topics.find(topic) == null) {
       caller.require(Permission.CREATE, topic);
       caller.audited(

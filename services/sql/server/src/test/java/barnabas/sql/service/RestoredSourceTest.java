@@ -29,6 +29,7 @@ class RestoredSourceTest {
   void startAtOffset2AndDeleteTheSource() {
     sql.write("s", "k", List.of("0", "1"));
     sql.run("CREATE STREAM s (n INT) WITH (KAFKA_TOPIC='s', VALUE_FORMAT='DELIMITED')");
+    sql.run("SET 'auto.offset.reset'='latest'");
     sql.run("CREATE STREAM o AS SELECT n FROM s");
     topics.delete("s");
   }

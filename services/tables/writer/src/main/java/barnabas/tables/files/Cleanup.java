@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
 /// Deletes a table's old snapshots, and the files that no snapshot has.
 public record Cleanup(PinnedTable table) {
   private static final Logger LOG = LoggerFactory.getLogger(Cleanup.class);
+  private static final String KEPT_BEFORE = "barnabas.kept-before";
 
   /// Each round reads and writes all snapshots, each with its position.
   private static final int SNAPSHOTS_BYTES_MAX = 8 << 20;
@@ -81,12 +82,13 @@ public record Cleanup(PinnedTable table) {
 
   /// Deletes the files that a writer has left before a commit, or in an expiry.
   public void deleteOrphans(long nowMs) {
+    long keptBeforeMs = table.metadata().propertyAsLong(KEPT_BEFORE, 0);
     Map<String, String> orphans = new HashMap<>();
     Map<String, Set<String>> listings = new HashMap<>();
     for (String folder :
         List.of(table.table().location() + "/data/", table.table().location() + "/metadata/")) {
       for (String name : listings.computeIfAbsent(folder, table.io()::list)) {
-        if (FileNames.isOld(name, nowMs)) {
+        if (FileNames.isOld(name, nowMs) && !FileNames.wasBegunBefore(name, keptBeforeMs)) {
           orphans.put(name, folder);
         }
       }
@@ -117,6 +119,11 @@ public record Cleanup(PinnedTable table) {
       orphans.forEach((name, folder) -> table.io().deleteFile(folder + name));
       LOG.info("deleted the orphan files of {}: {}", table.table().name(), orphans.size());
     }
+  }
+
+  /// Protects the files that were begun by now, since they may have the only copy of rows.
+  public void keepOrphansBefore(long nowMs) {
+    table.table().updateProperties().set(KEPT_BEFORE, Long.toString(nowMs)).commit();
   }
 
   /// @throws NotFoundException if the warehouse lacks a file of the current snapshot

@@ -23,11 +23,16 @@ final class FileNames {
 
   /// False for the files of other engines.
   static boolean isOld(String name, long nowMs) {
+    return wasBegunBefore(name, nowMs - ORPHAN_AGE_MS_MIN);
+  }
+
+  /// False for a name without a time.
+  static boolean wasBegunBefore(String name, long timeMs) {
     if (MetadataChecksum.Name.of(name) instanceof MetadataChecksum.Name metadata) {
-      return nowMs - metadata.begunMs() > ORPHAN_AGE_MS_MIN;
+      return metadata.begunMs() < timeMs;
     }
     Matcher dated = DATED.matcher(name);
-    return dated.matches() && nowMs - Long.parseLong(dated.group(1)) > ORPHAN_AGE_MS_MIN;
+    return dated.matches() && Long.parseLong(dated.group(1)) < timeMs;
   }
 
   /// Whether a file was begun before a time. Another engine's file has no time, and counts as begun

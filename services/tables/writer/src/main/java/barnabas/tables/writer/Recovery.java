@@ -71,11 +71,14 @@ final class Recovery {
     if (!config.resumeToken().equals(token)) {
       block =
           new Blocked(
-              "the cluster was recovered, or has taken over the warehouse, or the folder barnabas-owner there was emptied, so its catalog may be outdated; after a resume, the files that only a newer catalog had are deleted"
+              "the cluster was recovered, or has taken over the warehouse, or the folder barnabas-owner there was emptied, so its catalog may be outdated"
                   + differences(config, table, errors, hasTime)
                   + laterRows(config.topic(), bounds, both),
               token);
       throw block;
+    }
+    if (!laterRows(config.topic(), bounds, both).isEmpty()) {
+      both.forEach(each -> new Cleanup(each).keepOrphansBefore(System.currentTimeMillis()));
     }
     both.stream()
         .filter(PinnedTable::isBuiltIn)
@@ -83,14 +86,14 @@ final class Recovery {
     note(config, table);
   }
 
-  /// Names the rows that a resume gives up.
+  /// Names the rows that the table lacks after a resume.
   private static String laterRows(String topic, TopicBounds bounds, List<PinnedTable> both) {
     PinnedTable table = both.getFirst();
     if (!(table.laterState() instanceof PinnedTable.LaterState later)
         || later.position().equals(table.lastPosition())) {
       return "";
     }
-    return "; the warehouse has a later state of the table, %s%s. A resume writes only the topic's records again, so to keep the other rows, first copy %s"
+    return "; the warehouse has a later state of the table, %s%s. A resume writes only the topic's records again, and leaves the files of the other rows in %s"
         .formatted(
             later.file(),
             counts(topic, Position.parse(table.position()), later.position(), bounds),

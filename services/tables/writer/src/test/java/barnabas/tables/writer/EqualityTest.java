@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.schemas.format.SchemaType;
 import barnabas.tables.catalog.Inspection;
+import barnabas.tables.files.KeyIndex;
+import barnabas.tables.files.Upserts;
 import barnabas.testkit.Barnabas;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.avro.file.DataFileReader;
 import org.apache.avro.generic.GenericDatumReader;
@@ -363,6 +366,40 @@ class EqualityTest {
     assertThat(equal.rows()).containsExactly("b");
     assertThat(late.rows()).containsExactly("a");
     assertThat(List.of(equal, late)).allMatch(each -> each.verify().examples().isEmpty());
+  }
+
+  /// Release 0.5 has written such rows. Here they come from a table that appends.
+  @Test
+  void aTableWithARowOfOneKeyFromEachPartitionFailsUntilItIsWrittenAgain() {
+    var topic = rig.topic("iceberg.mode=append");
+    send(topic, 0, 1, "k", "a");
+    send(topic, 1, 2, "k", "b");
+    topic.write().table().table().updateProperties().set(Layout.MODE, "upsert").commit();
+    topic.configs.put("iceberg.mode", "upsert");
+    send(topic, 0, 3, "other", "c");
+
+    assertThat(topic.run(topic.writer).reason()).contains("tables rewrite");
+    topic.change(null, Inspection.Inference.NEVER, true);
+
+    assertThat(topic.write().rows()).containsExactly("b", "c");
+  }
+
+  @Test
+  void aDeletionIsComparedWithLaterCommitsWhileTheTableCatchesUp() {
+    var topic = rig.topic("iceberg.mode=upsert");
+    topic.send("other", "a");
+    var table = topic.write().table();
+    var tieCount = new AtomicInteger();
+
+    try (var index = new KeyIndex(folder.resolve("index"))) {
+      for (int partition : List.of(1, 0)) {
+        var upserts = new Upserts(table, index, false, tieCount::incrementAndGet);
+        var _ = upserts.replace(partition, 5, UTF_8.encode("k"));
+        upserts.commit(table.position(), List.of(), false);
+      }
+    }
+
+    assertThat(tieCount).hasValue(1);
   }
 
   private void send(TableRig.Topic topic, int partition, long timeMs, String key, String value) {

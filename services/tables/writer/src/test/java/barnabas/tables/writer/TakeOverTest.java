@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.tables.catalog.CatalogLog;
 import barnabas.tables.catalog.MetadataChecksum;
 import barnabas.tables.catalog.WriterOptions;
+import barnabas.tables.files.Cleanup;
 import barnabas.tables.files.Deletions;
 import java.io.IOException;
 import java.net.URI;
@@ -100,9 +101,11 @@ class TakeOverTest {
     takeOver(topic, older);
 
     topic.resume(
-        "a later state of the table, %s, with the rows of 7 more offsets, of which the topic lacks at least 5. A resume writes only the topic's records again, so to keep the other rows, first copy %s"
+        "a later state of the table, %s, with the rows of 7 more offsets, of which the topic lacks at least 5. A resume writes only the topic's records again, and leaves the files of the other rows in %s"
             .formatted(later, table.table().location()));
     assertThat(topic.rows()).hasSize(3);
+    new Cleanup(topic.table()).deleteOrphans(System.currentTimeMillis() + 3 * 86_400_000L);
+    assertThat(path(later)).exists();
   }
 
   @Test
