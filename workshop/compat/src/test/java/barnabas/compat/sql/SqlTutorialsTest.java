@@ -214,6 +214,7 @@ class SqlTutorialsTest {
         "[\"Page_5\"]");
     user.awaitRows(
         "SELECT * FROM pageviews_regions;",
+        "[null,null,0,30000,1]",
         "[\"FEMALE\",\"Region_8\",0,30000,2]",
         "[\"FEMALE\",\"Region_8\",30000,60000,1]",
         "[\"MALE\",\"Region_9\",0,30000,1]");
@@ -429,8 +430,8 @@ class SqlTutorialsTest {
     user.run("TERMINATE " + id + "; DROP STREAM numbers; DROP STREAM numbers_copy DELETE TOPIC;");
     assertThat(user.run("SHOW QUERIES;").toString()).doesNotContain(id);
     assertThat(user.run("SHOW TOPICS;").toString())
-        .contains("numbers")
-        .doesNotContain("NUMBERS_COPY");
+        .contains("numbers", "NUMBERS_COPY.dlq")
+        .doesNotContain("\"NUMBERS_COPY\"");
   }
 
   /// Makes a stream with one row, and starts a query that copies it.
