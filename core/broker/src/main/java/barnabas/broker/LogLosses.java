@@ -85,6 +85,17 @@ record LogLosses(
     current.addAll(offline.ids());
     current.removeAll(stale);
     AbsentLogs lost = AbsentLogs.of(image, node, current);
+    logMissing(own, offline, lost);
+    return new LogLosses(
+        partitions(shortened),
+        List.of(),
+        partitions(lost.ids()),
+        offline.ids(),
+        reports,
+        LogReports.problems(image, directories, lost.ids()));
+  }
+
+  private static void logMissing(DirectoryIdentities own, AbsentLogs offline, AbsentLogs lost) {
     if (!offline.ids().isEmpty()) {
       LOG.error(
           "log directories {} are gone, and with them the logs of {}, which stay offline: put the"
@@ -98,13 +109,6 @@ record LogLosses(
               + " has caught up with another replica",
           lost.summary());
     }
-    return new LogLosses(
-        partitions(shortened),
-        List.of(),
-        partitions(lost.ids()),
-        offline.ids(),
-        reports,
-        LogReports.problems(image, directories, lost.ids()));
   }
 
   /// Logs in directories that were away, of which this broker may have had another copy meanwhile:
