@@ -83,7 +83,7 @@ public final class RecordScan {
     T of(RecordCodec codec, int partition, Record record);
   }
 
-  /// How far the partitions can be read, and which of them an open transaction ends early.
+  /// The readable end of each partition, and the partitions that an open transaction ends early.
   record Ends(SortedMap<TopicPartition, Long> offsets, List<Integer> openTransactionPartitions) {}
 
   private record Place(int partition, long offset) {}

@@ -182,7 +182,7 @@ public final class RestoreCommand implements Callable<Integer> {
     gaps.forEach(notes::add);
   }
 
-  /// What a restore up to `--until` would lack.
+  /// The gaps of a restore up to `--until`.
   private List<String> gaps(
       Repository repository,
       Manifest manifest,

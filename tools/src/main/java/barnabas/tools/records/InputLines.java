@@ -74,7 +74,7 @@ final class InputLines implements AutoCloseable {
     return endsWithinLine;
   }
 
-  /// How many lines or JSON objects were read.
+  /// The number of lines or JSON objects that were read.
   long lineCount() {
     return lineCount;
   }

@@ -69,7 +69,7 @@ final class SecuritySettingsCheck {
     }
   }
 
-  /// Whoever can alter an OAuth provider's keys on their way can authenticate as any user.
+  /// An attacker who alters an OAuth provider's keys in transit can authenticate as any user.
   private void checkProviderKeys() throws StartRefused {
     for (String key : given.keySet()) {
       Matcher url = PLAIN_URL.matcher(text(key));

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The settings that a connector gets where the default of Connect or of a plugin would lose or
-/// change data. A setting that the user has given always stays. A default is decided anew at each
+/// change data. A setting that the user has given always stays. A default is decided again at each
 /// change, so it does not outlast the settings that it rests on.
 public final class ConnectorDefaults {
   /// With `true`, the default of Kafka and Debezium, a null becomes its field's default value.

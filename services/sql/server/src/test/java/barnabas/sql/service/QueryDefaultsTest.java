@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/// Tests what a new persistent query does to keep its data, unless it is told otherwise.
+/// Tests the defaults by which a new persistent query keeps its data.
 class QueryDefaultsTest {
   private static final String STREAM =
       "CREATE STREAM s (k STRING KEY, at BIGINT) WITH (KAFKA_TOPIC='air-in', VALUE_FORMAT='JSON', PARTITIONS=1%s)";
