@@ -79,6 +79,12 @@ public record Source(
         language);
   }
 
+  /// The dead-letter topic of the queries that write this source, unless they name another. It
+  /// begins like the source's topic, so that an ACL for a prefix covers both.
+  public String defaultDeadLetters() {
+    return topic + ".dlq";
+  }
+
   public Source withDeadLetters(String other) {
     return new Source(
         name,

@@ -14,6 +14,7 @@ import barnabas.sql.type.SqlType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// A dead letter gets the current timestamp, so that retention does not delete it at once.
 ///
 /// @param topic null if there is none
-record DeadLetters(@Nullable String topic) {
-  static final DeadLetters NONE = new DeadLetters(null);
+/// @param copies whether a dead letter has the record's content. Otherwise it only says where the
+///   record is, since the topic's readers may not be allowed to read the source
+record DeadLetters(@Nullable String topic, boolean copies) {
+  static final DeadLetters NONE = new DeadLetters(null, false);
 
   private static final String PREFIX = "__sql.errors.";
 
@@ -71,16 +74,23 @@ record DeadLetters(@Nullable String topic) {
     if (topic == null || original.stream().anyMatch(each -> each.key().startsWith(PREFIX))) {
       return;
     }
-    List<Header> headers = new ArrayList<>(original);
+    List<Header> headers = new ArrayList<>(copies ? original : List.of());
     BiConsumer<String, Object> add =
         (name, text) -> headers.add(new Header(PREFIX + name, UTF_8.encode(text.toString())));
     add.accept("topic", problem.topic());
     add.accept("partition", problem.partition());
     add.accept("offset", problem.offset());
     add.accept("timestamp", timeMs);
-    add.accept("reason", problem.reason());
+    add.accept(
+        "reason", copies ? problem.reason() : problem.kind().name().toLowerCase(Locale.ROOT));
     var letter =
-        new ProducerRecord(topic, ProducerRecord.ANY, ProducerRecord.NOW, key, value, headers);
+        new ProducerRecord(
+            topic,
+            ProducerRecord.ANY,
+            ProducerRecord.NOW,
+            copies ? key : null,
+            copies ? value : null,
+            headers);
     out.accept(Packet.done(new Result.Write(letter, true)));
   }
 }

@@ -96,7 +96,7 @@ record DecodedRecord(Flow.Input input, Records.Read read, @Nullable DecodedRecor
       }
       input.records().requireFitsGuess(read);
       out.accept(Packet.done(problem));
-      new DeadLetters(input.records().source().deadLetters()).add(record, problem, out);
+      input.deadLetters().get().add(record, problem, out);
     }
   }
 }

@@ -64,7 +64,8 @@ final class Flow {
       boolean tombstones,
       boolean lookedUp,
       int[] unread,
-      boolean stopsAtLargeRecord) {
+      boolean stopsAtLargeRecord,
+      Supplier<DeadLetters> deadLetters) {
     String topic() {
       return records.source().topic();
     }
@@ -107,7 +108,8 @@ final class Flow {
             tombstones,
             lookedUp,
             new int[0],
-            isV6 && persistent));
+            isV6 && persistent,
+            () -> deadLettersOf(source)));
     addExplanation(
         "read " + source.kind() + " " + source.name() + " from topic '" + source.topic() + "'");
     return relation;
@@ -127,8 +129,18 @@ final class Flow {
   /// Those for the rows that the result can't hold.
   DeadLetters deadLetters() {
     return sink != null && language.isAtLeast(Language.V6)
-        ? new DeadLetters(inputs.getFirst().records().source().deadLetters())
+        ? inputs.getFirst().deadLetters.get()
         : DeadLetters.NONE;
+  }
+
+  /// Only a topic that the user has named gets copies of the source's records.
+  private DeadLetters deadLettersOf(Source source) {
+    boolean isDefault =
+        language.isAtLeast(Language.V6)
+            && sink != null
+            && sink.source().deadLetters() == null
+            && sink.source().defaultDeadLetters().equals(source.deadLetters());
+    return new DeadLetters(source.deadLetters(), !isDefault);
   }
 
   /// They have the schema registry once the flow is connected to the cluster.
@@ -196,7 +208,14 @@ final class Flow {
     Records records = source.hasKeyAmong(firstInputReads) ? first.records : records(source, false);
     inputs.set(
         0,
-        new Input(records, first.next, first.tombstones, false, unread, first.stopsAtLargeRecord));
+        new Input(
+            records,
+            first.next,
+            first.tombstones,
+            false,
+            unread,
+            first.stopsAtLargeRecord,
+            first.deadLetters));
   }
 
   /// Notes that the rows get a key other than that of their records.

@@ -257,14 +257,26 @@ public final class Topics implements AutoCloseable {
   ///
   /// @param partitions -1 for the cluster's default, as with `replicas`
   public void create(String name, int partitions, int replicas, Map<String, String> configs) {
+    create(name, partitions, replicas, configs, configs);
+  }
+
+  /// @param modest the configs to take if the cluster's topic rules forbid the others
+  public void create(
+      String name,
+      int partitions,
+      int replicas,
+      Map<String, String> configs,
+      Map<String, String> modest) {
     try {
       admin
           .<CreateTopicsResponse.CreatableTopicResult>ask(
               (one, reply) -> one.createTopic(name, partitions, (short) replicas, configs, reply))
           .join();
     } catch (CompletionException e) {
-      if (!(e.getCause() instanceof Refused refused
-          && refused.code() == ErrorCode.TOPIC_ALREADY_EXISTS)) {
+      ErrorCode code = e.getCause() instanceof Refused refused ? refused.code() : null;
+      if (code == ErrorCode.POLICY_VIOLATION && !configs.equals(modest)) {
+        create(name, partitions, replicas, modest);
+      } else if (code != ErrorCode.TOPIC_ALREADY_EXISTS) {
         throw refusal(e);
       }
     }

@@ -61,6 +61,28 @@ class SixthVersionTest {
   }
 
   @Test
+  void theDefaultDeadLettersShowTheResultsReadersNothingOfTheSource() {
+    String query = "CREATE TABLE o WITH (KAFKA_TOPIC='o') AS SELECT f, COUNT(*) FROM e GROUP BY f";
+    var engine =
+        new MemoryEngine(Script.job(EVENTS.replace("'d'", "'o.dlq'") + query, Language.V6));
+
+    engine.send("e", "secret", "{\"n\":7}", 1).send("e", "secret", "{\"n\":\"secret\"}", 2);
+
+    assertThat(engine.deadLetters())
+        .hasSize(2)
+        .allSatisfy(
+            letter -> {
+              assertThat(letter.key()).isNull();
+              assertThat(letter.value()).isNull();
+              assertThat(
+                      letter.headers().stream()
+                          .map(each -> UTF_8.decode(each.value().duplicate()).toString()))
+                  .contains("e")
+                  .noneMatch(text -> text.contains("secret"));
+            });
+  }
+
+  @Test
   void aTablesRowLeavesTheGroupNullAndTakesItsSumAlong() {
     MemoryEngine engine = engine("SELECT f, COUNT(*), SUM(n) FROM t GROUP BY f", Language.V6);
 

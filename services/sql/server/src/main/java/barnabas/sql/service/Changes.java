@@ -428,6 +428,7 @@ record Changes(
       throw SqlRefusal.invalid(
           "Cannot delete the topic of the read-only source " + source.name() + ".");
     }
+    new TopicUsers(topics).requireNone(source.topic());
   }
 
   private void requireOwner(String owner, Source source) {

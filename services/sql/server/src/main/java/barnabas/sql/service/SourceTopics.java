@@ -26,10 +26,8 @@ record SourceTopics(Topics topics, Caller caller) {
           "max.message.bytes",
           Integer.toString(16 << 20));
 
-  /// The dead-letter topic of the queries that write a stream or table. The usual name begins like
-  /// their result's, so that an ACL for a prefix covers both.
   private static String deadLettersOf(Source sink) {
-    return Objects.requireNonNullElse(sink.deadLetters(), sink.topic() + ".dlq");
+    return Objects.requireNonNullElse(sink.deadLetters(), sink.defaultDeadLetters());
   }
 
   /// The catalogue's topics and the broker's own are never written by a statement.
@@ -126,7 +124,7 @@ record SourceTopics(Topics topics, Caller caller) {
     } catch (SqlRefusal e) {
       throw new SqlRefusal(
           e.kind(),
-          "%s The query keeps the records that it can't use in '%s'. DEAD_LETTER_TOPIC in the WITH clause of its result names another topic."
+          "%s The query lists the records that it can't use in '%s'. DEAD_LETTER_TOPIC in the WITH clause of its result names another topic."
               .formatted(e.getMessage(), topic));
     }
   }
@@ -136,7 +134,9 @@ record SourceTopics(Topics topics, Caller caller) {
     if (topics.find(topic) == null) {
       caller.require(Permission.CREATE, topic);
       caller.audited(
-          "create topic " + topic, () -> topics.create(topic, 1, -1, DEAD_LETTER_CONFIGS));
+          "create topic " + topic,
+          () ->
+              topics.create(topic, 1, -1, DEAD_LETTER_CONFIGS, Map.of("cleanup.policy", "delete")));
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.application.Admin;
+import barnabas.client.TopicPartition;
 import barnabas.sql.engine.Result;
 import barnabas.sql.format.Registry;
 import barnabas.sql.plan.Jobs;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the defaults by which a new persistent query keeps its data.
 class QueryDefaultsTest {
@@ -50,6 +53,45 @@ class QueryDefaultsTest {
 
     assertThat(Jobs.parse(sql.job()).sources().getFirst().deadLetters()).isEqualTo("air-out.dlq");
     assertThat(configs("air-out.dlq")).containsEntry("retention.ms", "-1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"retention.holds=g", "iceberg.enable=true"})
+  void aDropDoesNotDeleteATopicThatOthersStillNeed(String config) {
+    sql.run(STREAM.formatted(""));
+    try (Admin admin = sql.cluster().admin()) {
+      admin.alterTopic("air-in", Map.of(config.split("=", 2)[0], config.split("=", 2)[1])).join();
+    }
+
+    assertThatThrownBy(() -> sql.run("DROP STREAM s DELETE TOPIC"))
+        .hasMessageContaining("topics delete");
+    sql.run("DROP STREAM s");
+  }
+
+  @Test
+  void aDropDoesNotDeleteTheTopicOfASink() {
+    sql.run(STREAM.formatted(""));
+    try (Admin admin = sql.cluster().admin()) {
+      admin.resetGroup("connect-copy", Map.of(new TopicPartition("air-in", 0), 0L)).join();
+    }
+
+    assertThatThrownBy(() -> sql.run("DROP STREAM s DELETE TOPIC"))
+        .hasMessageContaining("connect-copy");
+  }
+
+  @Test
+  void itsDeadLettersGetTheDefaultRetentionIfATopicRuleForbidsMore() {
+    try (var ruled =
+        new SqlFixture(
+            Barnabas.builder()
+                .config("topic.rules.configs", "retention.ms=3600000..2592000000")
+                .start())) {
+      ruled.run(STREAM.formatted(""));
+
+      ruled.run("CREATE STREAM o AS SELECT * FROM s");
+
+      assertThat(Jobs.parse(ruled.job()).sources().getFirst().deadLetters()).isEqualTo("O.dlq");
+    }
   }
 
   @Test
