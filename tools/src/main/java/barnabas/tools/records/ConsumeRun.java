@@ -306,11 +306,10 @@ final class ConsumeRun implements ConsumerListener {
     int passed = (int) Math.min(records.size(), surplus.getOrDefault(partition, 0L));
     surplus.computeIfPresent(partition, (_, count) -> count - passed);
     for (Record record : records.subList(passed, records.size())) {
-
       if (left == 0 || stopping || isPastEnd(partition, record)) {
         break;
       }
-      if (beforeTheStart(partition, record) || selection.isTooLate(record)) {
+      if (beforeTheStart(partition, record) || selection.isOutsideTimes(record)) {
         continue;
       }
       printed.put(partition, record.offset() + 1);

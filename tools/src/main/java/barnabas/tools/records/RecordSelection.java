@@ -39,9 +39,12 @@ record RecordSelection(
     }
   }
 
-  /// Whether a record is at or after the time of `--until`.
-  boolean isTooLate(Record record) {
-    return until instanceof StartingPoint.Since(long timeMs) && record.timestampMs() >= timeMs;
+  /// Whether `--until` has a time, and a record is at or after it, or before that of `--from`.
+  boolean isOutsideTimes(Record record) {
+    return until instanceof StartingPoint.Since(long toMs)
+        && (record.timestampMs() >= toMs
+            || (start instanceof StartingPoint.Since(long fromMs)
+                && record.timestampMs() < fromMs));
   }
 
   long untilOffset() {

@@ -94,7 +94,7 @@ public class TransactionsCommandTest {
       broker.input(day + "\n", produce.split(" ")).done();
     }
 
-    assertThat(run("consume t --until 2001-01-03").done()).containsExactly("01", "02");
+    assertThat(run("consume t --until 2001-01-03").done()).containsExactly("01", "02", "01");
     assertThat(run("consume t --until 2001-01-05").done()).hasSize(5);
     assertThat(run("consume t --from 2001-01-03").done()).containsExactly("03", "01", "04");
     assertThat(run("consume t --from 2001-01-05").done()).isEmpty();

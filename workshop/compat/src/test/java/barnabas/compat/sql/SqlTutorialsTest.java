@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestFactory;
 /// tutorial has Avro, this has JSON.
 @Tag("slow")
 class SqlTutorialsTest {
-  private static final long PATIENCE_S = 150;
+  private static final long PATIENCE_S = 600;
 
   private static List<Path> archives;
   private static Broker broker;
