@@ -1,7 +1,5 @@
 package barnabas.tools.standby;
 
-import static java.util.Objects.requireNonNull;
-
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.Durations;
 import barnabas.admin.text.ToolFailure;
@@ -18,6 +16,8 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,6 +37,10 @@ final class PromoteCommand implements Callable<Integer> {
 
   /// A copier that has stored a point this recently can still reach the primary.
   private static final long ALIVE_MS = 5_000;
+
+  /// A point's time is that of its round's start, so only a far older point shows a lasting
+  /// silence.
+  private static final long SILENT_MS = 60_000;
 
   private static final long POLL_MS = 250;
 
@@ -100,23 +104,36 @@ final class PromoteCommand implements Callable<Integer> {
     }
   }
 
-  /// Waits until the last point is not fresh. A point that was under way when the primary failed
-  /// may still be stored, so only a second new point shows that the primary runs.
-  private static PromotionPlan awaitSilence(Site site, PromotionPlan first) {
+  private static PromotionPlan awaitSilence(Site site, PromotionPlan plan) {
     Endpoint standby = site.endpoint();
-    long beganMs = standby.monotonicMs();
+    if (standby.wallMs() - pointTimeMs(plan) >= SILENT_MS) {
+      return plan;
+    }
+    awaitSilence(() -> pointTimeMs(PromotionPlan.of(site)), standby::monotonicMs, standby::pause);
+    return PromotionPlan.of(site);
+  }
+
+  /// Waits until no point has arrived for [#ALIVE_MS]. A point that was under way when the primary
+  /// failed may still be stored, so only a second new point shows that the primary runs.
+  static void awaitSilence(LongSupplier pointTimeMs, LongSupplier nowMs, LongConsumer pause) {
     Set<Long> times = new HashSet<>();
-    PromotionPlan plan = first;
-    while (isFresh(site, plan) && standby.monotonicMs() - beganMs < ALIVE_MS) {
-      times.add(requireNonNull(plan.point()).timeMs());
+    long arrivedMs = 0;
+    while (true) {
+      if (times.add(pointTimeMs.getAsLong())) {
+        arrivedMs = nowMs.getAsLong();
+      }
       if (times.size() > 2) {
         throw new ToolFailure(
             "the primary still answers the copier, and would go on accepting records; './barnabas standby switch' loses nothing, and --force promotes anyway");
+      } else if (nowMs.getAsLong() - arrivedMs >= ALIVE_MS) {
+        return;
       }
-      standby.pause(POLL_MS);
-      plan = PromotionPlan.of(site);
+      pause.accept(POLL_MS);
     }
-    return plan;
+  }
+
+  private static long pointTimeMs(PromotionPlan plan) {
+    return plan.point() instanceof StagedPoint point ? point.timeMs() : 0;
   }
 
   private static boolean isFresh(Site site, PromotionPlan plan) {
