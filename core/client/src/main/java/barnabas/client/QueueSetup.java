@@ -17,13 +17,21 @@ public record QueueSetup(Admin admin) {
 
   public static final String DEAD_LETTERS = "errors.deadletterqueue.topic.name";
   public static final String ISOLATION = "share.isolation.level";
+  public static final String ENABLE = "errors.deadletterqueue.group.enable";
   public static final String COPIES = "errors.deadletterqueue.copy.record.enable";
 
   /// The level of `barnabas.version` from which all brokers accept
   /// [DeadLetterHeaders#TOPIC_SUFFIX].
   private static final short SUFFIX_LEVEL = 8;
 
-  private static final String ENABLE = "errors.deadletterqueue.group.enable";
+  /// The configs that keep a topic's records, in the order in which they are tried.
+  private static final List<Map<String, String>> RETENTIONS =
+      List.of(
+          Map.of("retention.ms", "-1", "retention.bytes", "-1"),
+          Map.of("retention.ms", "-1"),
+          Map.of("retention.bytes", "-1"),
+          Map.of());
+
   private static final byte SET_FOR_GROUP = 8;
 
   /// Leaves room for the suffixes of the dead-letter topic and of its notes.
@@ -100,7 +108,7 @@ public record QueueSetup(Admin admin) {
                 unless(ErrorCode.TOPIC_AUTHORIZATION_FAILED, next, outcome)));
   }
 
-  /// The configs that a queue lacks; none if a worker has joined it before.
+  /// The configs that a queue lacks; none if a worker has joined it before, or may have.
   public void defaults(String group, Reply<SortedMap<String, String>> outcome) {
     new ShareAdmin(admin)
         .describe(
@@ -108,10 +116,12 @@ public record QueueSetup(Admin admin) {
             Reply.of(
                 _ -> outcome.answered(new TreeMap<>()),
                 (code, message) -> {
-                  // A user who may change the configs need not be allowed to describe the group.
-                  if (code == ErrorCode.GROUP_ID_NOT_FOUND
-                      || code == ErrorCode.GROUP_AUTHORIZATION_FAILED) {
+                  if (code == ErrorCode.GROUP_ID_NOT_FOUND) {
                     unset(group, outcome);
+                  } else if (code == ErrorCode.TOPIC_AUTHORIZATION_FAILED
+                      || code == ErrorCode.GROUP_AUTHORIZATION_FAILED) {
+                    // A member reads a hidden topic, or the user may only change the configs.
+                    outcome.answered(new TreeMap<>());
                   } else {
                     outcome.failed(code, message);
                   }
@@ -145,38 +155,51 @@ public record QueueSetup(Admin admin) {
                   && found.error() == ErrorCode.NONE) {
                 enable(topic, named);
               } else {
-                create(topic, true, named);
+                createRetaining(
+                    topic,
+                    (short) -1,
+                    Map.of(
+                        ENABLE,
+                        "true",
+                        "cleanup.policy",
+                        "delete",
+                        "max.message.bytes",
+                        "" + DeadLetterHeaders.BATCH_BYTES_MAX),
+                    named);
               }
             }));
   }
 
-  /// @param keepsAll whether letters never expire. A topic rule may forbid that
-  private void create(String topic, boolean keepsAll, Reply<Boolean> outcome) {
-    var configs =
-        new TreeMap<>(
-            Map.of(
-                ENABLE,
-                "true",
-                "cleanup.policy",
-                "delete",
-                "max.message.bytes",
-                "" + DeadLetterHeaders.BATCH_BYTES_MAX));
-    if (keepsAll) {
-      configs.put("retention.ms", "-1");
-    }
+  /// Creates a topic of one partition without limits on its retention, except for those that a
+  /// topic rule demands.
+  ///
+  /// @param outcome false if the topic exists
+  public void createRetaining(
+      String topic, short replicas, Map<String, String> configs, Reply<Boolean> outcome) {
+    create(topic, replicas, configs, 0, outcome);
+  }
+
+  private void create(
+      String topic,
+      short replicas,
+      Map<String, String> configs,
+      int attempt,
+      Reply<Boolean> outcome) {
+    var all = new TreeMap<>(configs);
+    all.putAll(RETENTIONS.get(attempt));
     admin.createTopic(
         topic,
         1,
-        (short) -1,
-        configs,
+        replicas,
+        all,
         Reply.of(
             _ -> outcome.answered(true),
             (code, message) -> {
               if (code == ErrorCode.TOPIC_ALREADY_EXISTS) {
                 // Another worker was first.
                 outcome.answered(false);
-              } else if (code == ErrorCode.POLICY_VIOLATION && keepsAll) {
-                create(topic, false, outcome);
+              } else if (code == ErrorCode.POLICY_VIOLATION && attempt + 1 < RETENTIONS.size()) {
+                create(topic, replicas, configs, attempt + 1, outcome);
               } else {
                 outcome.failed(code, message);
               }
