@@ -214,6 +214,7 @@ final class TopicRoutes {
     }
     if (trim.confirm != null) {
       call.confirmed("topic", trim.confirm);
+      call.user().require(Operation.DELETE, Resource.topic(name));
       OffsetPlan confirmed = plan;
       ApiError.requireForce(trim.force, () -> readers(call).againstTrim(confirmed));
       plan.deleteRecords(call.admin());

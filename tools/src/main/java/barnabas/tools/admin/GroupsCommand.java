@@ -170,10 +170,7 @@ public record GroupsCommand(Terminal terminal) {
       force.check(
           terminal,
           here.dryRun,
-          () ->
-              groups.stream()
-                  .flatMap(group -> TopicReaders.againstGroupDeletion(admin, group).stream())
-                  .toList());
+          () -> TopicReaders.againstGroupDeletion(admin, groups.toArray(String[]::new)));
       var absent = new ArrayList<String>();
       for (String group : new LinkedHashSet<>(groups)) {
         if (!admin.deleteGroup(group)) {
@@ -220,10 +217,12 @@ public record GroupsCommand(Terminal terminal) {
           terminal,
           here.dryRun,
           () ->
-              gone.keySet().stream()
-                  .map(TopicPartition::topic)
-                  .distinct()
-                  .map(topic -> new TopicReaders(admin, Lookups.existingTopic(admin, topic)))
+              TopicReaders.of(
+                      admin,
+                      gone.keySet().stream()
+                          .map(TopicPartition::topic)
+                          .distinct()
+                          .map(topic -> Lookups.existingTopic(admin, topic)))
                   .flatMap(readers -> readers.againstForgetting(group).stream())
                   .toList());
       admin.<String>apply((one, reply) -> one.groups().deleteOffsets(group, gone.keySet(), reply));

@@ -264,8 +264,6 @@ public record TopicsCommand(Terminal terminal) {
     terminal.result(
         topic + " has " + Counts.partitions(addition.total()),
         Map.of("topic", topic, "partitions", addition.total()));
-    terminal.message(
-        "warning: new records of a key may go to another partition than its earlier ones, and can then be read before them");
   }
 
   @Command(
@@ -283,9 +281,13 @@ public record TopicsCommand(Terminal terminal) {
           terminal,
           here.dryRun,
           () ->
-              known.topics().values().stream()
-                  .filter(topic -> topics.contains(topic.name()) && topic.error() == ErrorCode.NONE)
-                  .flatMap(topic -> new TopicReaders(admin, topic).againstDeletion().stream())
+              TopicReaders.of(
+                      admin,
+                      known.topics().values().stream()
+                          .filter(
+                              topic ->
+                                  topics.contains(topic.name()) && topic.error() == ErrorCode.NONE))
+                  .flatMap(readers -> readers.againstDeletion().stream())
                   .toList());
       for (String topic : new LinkedHashSet<>(topics)) {
         if (absent.contains(topic)) {

@@ -75,8 +75,9 @@ public record ConfigChange(
         (one, reply) -> one.configs().alter(resource, changes, reply));
     Map<String, String> values = new HashMap<>();
     keys.forEach(key -> values.put(key.name(), newValue(key, described)));
+    var groups = new GroupListing(admin);
     if (isOfTopic) {
-      return lossOf(Lookups.existingTopic(admin, resource.name()), described, values);
+      return lossOf(groups, Lookups.existingTopic(admin, resource.name()), described, values);
     }
     List<String> losses = new ArrayList<>();
     Topology all = admin.ask((one, reply) -> one.describe(null, reply));
@@ -87,7 +88,7 @@ public record ConfigChange(
       configs.stream()
           .filter(each -> each.configSource() == OF_TOPIC)
           .forEach(each -> inherited.remove(each.name()));
-      losses.addAll(lossOf(topic, configs, inherited));
+      losses.addAll(lossOf(groups, topic, configs, inherited));
     }
     return losses;
   }
@@ -101,6 +102,7 @@ public record ConfigChange(
   }
 
   private List<String> lossOf(
+      GroupListing groups,
       Topology.Topic topic,
       List<DescribeConfigsResourceResult> described,
       Map<String, String> values) {
@@ -110,7 +112,7 @@ public record ConfigChange(
     var after = new Retention(topic.name(), configs);
     return after.equals(before)
         ? List.of()
-        : new RetentionLoss(admin, topic, before, after).lines();
+        : new RetentionLoss(admin, groups, topic, before, after).lines();
   }
 
   /// The value of a topic's key after the change: the new value, or the next one in precedence.

@@ -37,6 +37,7 @@ final class RetentionLoss {
   private static final long DEFAULT_HOLD_MS = Duration.ofDays(30).toMillis();
 
   private final BlockingAdmin admin;
+  private final GroupListing groups;
   private final Topology.Topic topic;
   private final Retention before;
   private final Retention after;
@@ -45,8 +46,14 @@ final class RetentionLoss {
   private final Map<TopicPartition, Long> ends;
   private final long nowMs = System.currentTimeMillis();
 
-  RetentionLoss(BlockingAdmin admin, Topology.Topic topic, Retention before, Retention after) {
+  RetentionLoss(
+      BlockingAdmin admin,
+      GroupListing groups,
+      Topology.Topic topic,
+      Retention before,
+      Retention after) {
     this.admin = admin;
+    this.groups = groups;
     this.topic = Lookups.online(topic);
     this.before = before;
     this.after = after;
@@ -69,7 +76,7 @@ final class RetentionLoss {
       lines.add("the offline partitions of %s may lose records".formatted(topic.name()));
     }
     if (beginsCompaction) {
-      for (String queue : new TopicReaders(admin, topic).queues()) {
+      for (String queue : new TopicReaders(admin, topic, groups).queues()) {
         lines.add(
             "compaction of %s would delete waiting tasks of the queue %s"
                 .formatted(topic.name(), queue));
@@ -81,7 +88,7 @@ final class RetentionLoss {
     List<String> ended = new ArrayList<>(before.holds());
     ended.removeAll(after.holds());
     if (!ended.isEmpty() && (after.ms() >= 0 || after.bytes() >= 0 || after.compacts())) {
-      lines.addAll(new TopicReaders(admin, topic).againstRelease(ended));
+      lines.addAll(new TopicReaders(admin, topic, groups).againstRelease(ended));
     }
     long expired = countBefore(firstKept(after));
     // Expired records stay while their segment has newer ones, so a shorter time counts them all.
@@ -126,7 +133,7 @@ final class RetentionLoss {
         firstWithin(
             extended(retention.ms(), retention.number(Holds.EXTRA_MS, DEFAULT_HOLD_MS)),
             extended(retention.bytes(), retention.number(Holds.EXTRA_BYTES, -1)));
-    var readers = new TopicReaders(admin, topic);
+    var readers = new TopicReaders(admin, topic, groups);
     List<String> holds = new ArrayList<>(retention.holds());
     // Queues hold only in a finalized cluster, so they excuse no change of the retention itself.
     if (after.ms() == before.ms() && after.bytes() == before.bytes()) {

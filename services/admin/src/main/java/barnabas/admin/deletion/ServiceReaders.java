@@ -48,7 +48,9 @@ public record ServiceReaders(BlockingAdmin admin, Retention topic) {
     for (var entry :
         entries(SqlNames.CATALOG, "(source|query)/.*", this::isNamedBySql).entrySet()) {
       String key = entry.getKey();
-      boolean isTable = names(entry.getValue(), "(?i:CREATE (OR REPLACE )?(SOURCE )?TABLE )[^;]*");
+      boolean isTable =
+          names(
+              entry.getValue(), "(?i:CREATE (OR REPLACE )?(SOURCE )?TABLE )[^;]*(?i:KAFKA_TOPIC)");
       String name = key.substring(key.indexOf('/') + 1);
       readers.add(
           key.startsWith("query/")
@@ -63,12 +65,12 @@ public record ServiceReaders(BlockingAdmin admin, Retention topic) {
   }
 
   private boolean isNamedBySql(JsonNode entry) {
-    return names(entry, "");
+    return names(entry, "(?i:KAFKA_TOPIC|DEAD_LETTER_TOPIC)");
   }
 
-  /// Whether a statement names the topic after a text that matches `before`.
-  private boolean names(JsonNode entry, String before) {
-    return Pattern.compile(before + "(?i:KAFKA_TOPIC) ?= ?'" + Pattern.quote(topic.topic()) + "'")
+  /// Whether a statement names the topic in a property that matches this pattern.
+  private boolean names(JsonNode entry, String property) {
+    return Pattern.compile(property + " ?= ?'" + Pattern.quote(topic.topic()) + "'")
         .matcher(entry.path("statements").toString())
         .find();
   }

@@ -13,7 +13,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.GroupAdmin;
-import barnabas.client.ShareAdmin;
+import barnabas.client.QueueSetup;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.metadata.config.InternalTopic;
@@ -25,10 +25,10 @@ import barnabas.wire.SqlNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Names the services, holds and queues that need a topic's records, as far as the user may see
@@ -38,20 +38,36 @@ public final class TopicReaders {
   private final BlockingAdmin admin;
   private final Topology.Topic topic;
   private final Retention retention;
-  private final List<ListGroupsResponse.ListedGroup> groups;
+  private final GroupListing groups;
+
+  /// The topic's configs name its holds and its Iceberg table, so unknown configs are a reason too.
+  private final List<String> ofUnknownConfigs;
 
   public TopicReaders(BlockingAdmin admin, Topology.Topic topic) {
+    this(admin, topic, new GroupListing(admin));
+  }
+
+  TopicReaders(BlockingAdmin admin, Topology.Topic topic, GroupListing groups) {
     this.admin = admin;
     this.topic = topic;
-    this.retention =
-        requireNonNullElse(
-            Retention.ifAllowed(admin, topic.name()), new Retention(topic.name(), Map.of()));
-    this.groups = admin.groups();
+    this.groups = groups;
+    Retention known = Retention.ifAllowed(admin, topic.name());
+    this.retention = requireNonNullElse(known, new Retention(topic.name(), Map.of()));
+    this.ofUnknownConfigs =
+        known == null ? List.of("can't read the configs of " + topic.name()) : List.of();
+  }
+
+  /// The readers of several topics, with one listing of the groups.
+  public static Stream<TopicReaders> of(BlockingAdmin admin, Stream<Topology.Topic> topics) {
+    var groups = new GroupListing(admin);
+    return topics.map(topic -> new TopicReaders(admin, topic, groups));
   }
 
   /// The reasons not to delete the topic; empty if there are none.
   public List<String> againstDeletion() {
     List<String> reasons = new ArrayList<>(ofOwner());
+    reasons.addAll(ofUnknownConfigs);
+    reasons.addAll(ofDeadLetters());
     new ServiceReaders(admin, retention)
         .all()
         .forEach(reader -> reasons.add("%s is used by %s".formatted(topic.name(), reader.name())));
@@ -77,13 +93,17 @@ public final class TopicReaders {
         waiting.put(group, reader.name());
       }
     }
-    return Stream.concat(ofOwner().stream(), unread(waiting, starts).stream()).toList();
+    return Stream.of(ofOwner(), ofUnknownConfigs, unread(waiting, starts))
+        .flatMap(List::stream)
+        .toList();
   }
 
   /// The reasons not to delete a group's offsets in the topic; empty if there are none.
   public List<String> againstForgetting(String group) {
-    if (queues().contains(group)) {
+    if (groups.isQueue(group) && !offsets(group).isEmpty()) {
       return unfinished(Map.of(group, "the queue " + group));
+    } else if (!ofUnknownConfigs.isEmpty()) {
+      return ofUnknownConfigs;
     }
     return Stream.concat(
             new ServiceReaders(admin, retention)
@@ -96,18 +116,20 @@ public final class TopicReaders {
         .toList();
   }
 
-  /// The same in all topics in which the group or queue has offsets.
-  public static List<String> againstGroupDeletion(BlockingAdmin admin, String group) {
-    List<String> names =
-        allOffsets(admin, admin.groups(), group).keySet().stream()
-            .map(TopicPartition::topic)
-            .distinct()
-            .toList();
-    return names.stream()
-        .map(name -> Lookups.topic(admin, name))
-        .flatMap(Stream::ofNullable)
-        .flatMap(topic -> new TopicReaders(admin, topic).againstForgetting(group).stream())
-        .toList();
+  /// The same in all topics in which these groups or queues have offsets.
+  public static List<String> againstGroupDeletion(BlockingAdmin admin, String... ids) {
+    var groups = new GroupListing(admin);
+    List<String> reasons = new ArrayList<>();
+    for (String group : ids) {
+      groups.offsets(group).keySet().stream()
+          .map(TopicPartition::topic)
+          .distinct()
+          .map(name -> Lookups.topic(admin, name))
+          .flatMap(Stream::ofNullable)
+          .map(topic -> new TopicReaders(admin, topic, groups))
+          .forEach(readers -> reasons.addAll(readers.againstForgetting(group)));
+    }
+    return reasons.stream().distinct().toList();
   }
 
   /// A broker does not know its consumers' `auto.offset.reset`, so every running group counts. A
@@ -122,11 +144,14 @@ public final class TopicReaders {
         .filter(ServiceReaders.Reader::keepsKeys)
         .forEach(reader -> keyed.add(reader.name() + " has one row for each key"));
     for (String queue : queues()) {
-      if (isOrdered(queue)) {
+      if (mayHaveConfig(queue, "share.key.ordering.enable", Boolean::parseBoolean)) {
         keyed.add("the queue " + queue + " keeps the order of each key");
       }
     }
     List<String> reasons = new ArrayList<>();
+    if (!ofUnknownConfigs.isEmpty() && mayHaveRecords()) {
+      reasons.addAll(ofUnknownConfigs);
+    }
     if (!keyed.isEmpty() && mayHaveRecords()) {
       reasons.add(
           "keys of %s would move to other partitions, but %s"
@@ -187,28 +212,21 @@ public final class TopicReaders {
 
   /// Where a group or a queue continues in the topic's partitions.
   Map<TopicPartition, Long> offsets(String group) {
-    Map<TopicPartition, Long> offsets = new TreeMap<>(allOffsets(admin, groups, group));
+    Map<TopicPartition, Long> offsets = new TreeMap<>(groups.offsets(group));
     offsets.keySet().removeIf(partition -> !partition.topic().equals(topic.name()));
     return offsets;
   }
 
-  private static Map<TopicPartition, Long> allOffsets(
-      BlockingAdmin admin, List<ListGroupsResponse.ListedGroup> groups, String group) {
-    boolean isQueue =
-        groups.stream().anyMatch(each -> each.groupId().equals(group) && Lookups.isQueue(each));
-    try {
-      SortedMap<TopicPartition, Long> offsets =
-          isQueue
-              ? admin.ask((one, reply) -> new ShareAdmin(one).offsets(group, reply))
-              : Lookups.committedOffsets(admin, group);
-      return offsets;
-    } catch (ToolFailure failure) {
-      if (failure.code() != ErrorCode.GROUP_AUTHORIZATION_FAILED
-          && failure.code() != ErrorCode.GROUP_ID_NOT_FOUND) {
-        throw failure;
-      }
-      return Map.of();
+  private List<String> ofDeadLetters() {
+    if (!Boolean.parseBoolean(retention.configs().get(QueueSetup.ENABLE)) || !mayHaveRecords()) {
+      return List.of();
     }
+    return groups.stream()
+        .filter(Lookups::isQueue)
+        .map(ListGroupsResponse.ListedGroup::groupId)
+        .filter(queue -> mayHaveConfig(queue, QueueSetup.DEAD_LETTERS, topic.name()::equals))
+        .map(queue -> "%s may have dead letters of the queue %s".formatted(topic.name(), queue))
+        .toList();
   }
 
   private Stream<ListGroupsResponse.ListedGroup> consumerGroups() {
@@ -216,8 +234,8 @@ public final class TopicReaders {
         .filter(group -> !Lookups.isQueue(group) && !InternalTopic.isOfService(group.groupId()));
   }
 
-  /// A queue whose configs the user may not read may be ordered.
-  private boolean isOrdered(String queue) {
+  /// True also if the user may not read the queue's configs.
+  private boolean mayHaveConfig(String queue, String key, Predicate<String> matches) {
     DescribeConfigsResult described =
         admin.askUnless(
             List.of(ErrorCode.GROUP_AUTHORIZATION_FAILED),
@@ -227,8 +245,9 @@ public final class TopicReaders {
         || described.configs().stream()
             .anyMatch(
                 each ->
-                    each.name().equals("share.key.ordering.enable")
-                        && Boolean.parseBoolean(each.value()));
+                    each.name().equals(key)
+                        && each.value() instanceof String value
+                        && matches.test(value));
   }
 
   private boolean mayHaveRecords() {
