@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import barnabas.admin.connection.RecordSender;
 import barnabas.admin.records.KeyLocations;
 import barnabas.admin.records.Retention;
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.ProducerRecord;
 import barnabas.console.http.Call;
 import barnabas.console.http.Route.Download;
@@ -43,7 +44,8 @@ record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
   private static final int SENT_MAX = 10_000;
   private static final long LOOKUP_NANOS_MAX = 10_000_000_000L;
 
-  /// @param force whether to send records that are older than the topic's retention
+  /// @param force whether to send records that are older than the topic's retention, or whose keys'
+  ///   partitions can't be looked up
   record NewRecords(List<NewRecord> records, @Nullable Boolean force) {}
 
   /// @param partition unless given, that of the key's hash or, in a compacted topic, each one that
@@ -164,7 +166,7 @@ record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
     if (records != null) {
       KeyLocations keys;
       try (var _ = memory.turn()) {
-        keys = locate(call, records);
+        keys = locate(call, records, given.force);
       }
       return produce(call, records, keys);
     }
@@ -178,7 +180,7 @@ record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
             "The encoded records have more than %d bytes. Send fewer at a time."
                 .formatted(memory.sentBytesMax()));
       }
-      return produce(call, records, locate(call, records));
+      return produce(call, records, locate(call, records, given.force));
     }
   }
 
@@ -199,21 +201,27 @@ record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
     }
   }
 
-  private static KeyLocations locate(Call call, List<ProducerRecord> records) {
+  private static KeyLocations locate(
+      Call call, List<ProducerRecord> records, @Nullable Boolean force) {
     Set<ByteBuffer> keys =
         records.stream()
             .filter(KeyLocations::isPlacedByKey)
             .map(ProducerRecord::key)
             .collect(Collectors.toSet());
     long endNanos = System.nanoTime() + LOOKUP_NANOS_MAX;
-    return keys.isEmpty()
-        ? KeyLocations.NONE
-        : KeyLocations.find(
-            call.admin(),
-            call.path("topic"),
-            keys::contains,
-            () -> System.nanoTime() - endNanos < 0,
-            "choose a partition");
+    try {
+      return keys.isEmpty()
+          ? KeyLocations.NONE
+          : KeyLocations.find(
+              call.admin(),
+              call.path("topic"),
+              keys::contains,
+              () -> System.nanoTime() - endNanos < 0,
+              "the keys' hashes would choose the partitions");
+    } catch (ToolFailure failure) {
+      ApiError.requireForce(force, () -> List.of(String.valueOf(failure.getMessage())));
+      return KeyLocations.NONE;
+    }
   }
 
   /// The receipt of a record that goes to several partitions is a failure if any copy has failed.
@@ -226,7 +234,7 @@ record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
       RecordSender.Sent outcome = outcomes.next();
       for (int i = 1; i < ofRecord.size(); i++) {
         RecordSender.Sent next = outcomes.next();
-        outcome = next.failure() == null ? outcome : next;
+        outcome = outcome.failure() == null ? next : outcome;
       }
       sent.add(outcome);
     }

@@ -19,12 +19,15 @@ import barnabas.tools.output.Terminal;
 import barnabas.tools.schemas.EncodingOptions;
 import barnabas.wire.ErrorCode;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -61,6 +64,9 @@ public final class ProduceCommand implements Callable<Integer> {
 
   /// An escaped record in JSON takes up to six times its bytes.
   private static final long LINE_PER_REQUEST = 8;
+
+  /// Up to this size, a file is read twice, so that only its keys are looked up.
+  private static final long SMALL_FILE_BYTES = 1 << 20;
 
   private final Terminal terminal;
 
@@ -194,7 +200,13 @@ public final class ProduceCommand implements Callable<Integer> {
     boolean text = json || csv || schemas.hasValueSchema();
     try (InputLines lines = InputLines.of(terminal, file, text, lineBytesMax);
         ToolLoop loop = connecting.loop();
-        var target = new TargetTopic(connecting, topic, byHash, allowsExpired)) {
+        var target =
+            new TargetTopic(
+                connecting,
+                topic,
+                byHash,
+                allowsExpired,
+                () -> keysOfSmallFile(usual, lineBytesMax))) {
       boolean isNew = MissingTopics.isAbsent(connecting.reach(loop, List.of(topic)), topic);
       String suggestion =
           isNew ? MissingTopics.suggestion(connecting.topicsToSuggest(loop), topic) : "";
@@ -235,6 +247,27 @@ public final class ProduceCommand implements Callable<Integer> {
         throw new ToolFailure(fault.getMessage() + "; nothing was written");
       }
     }
+  }
+
+  private Set<ByteBuffer> keysOfSmallFile(ProducerRecord usual, long lineBytesMax) {
+    Set<ByteBuffer> keys = new HashSet<>();
+    if (file == null
+        || !Files.isRegularFile(file)
+        || file.toFile().length() > SMALL_FILE_BYTES
+        || schemas.areGiven()) {
+      return keys;
+    }
+    LineReader trial = format();
+    try (InputLines lines = InputLines.of(terminal, file, json || csv, lineBytesMax)) {
+      for (var chunk = lines.next(trial, usual);
+          !chunk.isEmpty();
+          chunk = lines.next(trial, usual)) {
+        keys.addAll(TargetTopic.keysOf(chunk));
+      }
+    } catch (ToolFailure | IOException _) {
+      // The writing reports the fault at its line, and looks up any key that is missing here.
+    }
+    return keys;
   }
 
   /// To a producer, a topic that a rule or a limit refuses is only unknown.

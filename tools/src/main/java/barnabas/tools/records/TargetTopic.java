@@ -1,5 +1,7 @@
 package barnabas.tools.records;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.records.KeyLocations;
@@ -8,10 +10,16 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.ClientSettings;
 import barnabas.client.ProducerRecord;
 import barnabas.tools.connection.ConnectionOptions;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The topic of `produce`: refuses the records that its retention would delete at once, and sends
@@ -25,9 +33,22 @@ final class TargetTopic implements AutoCloseable {
   private final boolean allowsExpired;
   private @Nullable BlockingAdmin admin;
   private @Nullable Retention retention;
-  private @Nullable KeyLocations keys;
+  private final Supplier<Set<ByteBuffer>> expectedKeys;
 
-  TargetTopic(ConnectionOptions connecting, String name, boolean byHash, boolean allowsExpired) {
+  /// The keys of the first look-up. A short input needs no second one, for all other keys.
+  private final Set<ByteBuffer> firstKeys = new HashSet<>();
+
+  private @Nullable KeyLocations ofFirstKeys;
+  private @Nullable KeyLocations ofOtherKeys;
+
+  /// @param expectedKeys the input's keys, as far as they are known beforehand
+  TargetTopic(
+      ConnectionOptions connecting,
+      String name,
+      boolean byHash,
+      boolean allowsExpired,
+      Supplier<Set<ByteBuffer>> expectedKeys) {
+    this.expectedKeys = expectedKeys;
     this.connecting = connecting;
     this.name = name;
     this.byHash = byHash;
@@ -47,7 +68,7 @@ final class TargetTopic implements AutoCloseable {
       if (byHash || !KeyLocations.isPlacedByKey(record)) {
         placed.add(record);
       } else {
-        placed.addAll(keys().place(record));
+        placed.addAll(locations(record, records).place(record));
       }
     }
     return placed;
@@ -67,12 +88,31 @@ final class TargetTopic implements AutoCloseable {
     }
   }
 
-  private KeyLocations keys() {
-    if (keys == null) {
-      keys =
-          KeyLocations.find(admin(), name, _ -> true, () -> true, "give --partition, or --by-hash");
+  /// The keys that choose a partition.
+  static Set<ByteBuffer> keysOf(List<ProducerRecord> records) {
+    return records.stream()
+        .filter(KeyLocations::isPlacedByKey)
+        .map(record -> requireNonNull(record.key()).duplicate())
+        .collect(Collectors.toSet());
+  }
+
+  private KeyLocations locations(ProducerRecord record, List<ProducerRecord> chunk) {
+    if (ofFirstKeys == null) {
+      firstKeys.addAll(keysOf(chunk));
+      firstKeys.addAll(expectedKeys.get());
+      ofFirstKeys = find(firstKeys::contains);
     }
-    return keys;
+    if (ofFirstKeys.equals(KeyLocations.NONE) || firstKeys.contains(record.key())) {
+      return ofFirstKeys;
+    }
+    if (ofOtherKeys == null) {
+      ofOtherKeys = find(key -> !firstKeys.contains(key));
+    }
+    return ofOtherKeys;
+  }
+
+  private KeyLocations find(Predicate<ByteBuffer> wanted) {
+    return KeyLocations.find(admin(), name, wanted, () -> true, "give --partition, or --by-hash");
   }
 
   private BlockingAdmin admin() {

@@ -2,6 +2,7 @@ package barnabas.admin.records;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.facts.Activity;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.FetchBuffer;
@@ -16,6 +17,7 @@ import barnabas.sockets.ProcessHeap;
 import barnabas.wire.ErrorCode;
 import barnabas.world.HeapBudget;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,24 +34,31 @@ import java.util.function.Predicate;
 public final class KeyLocations {
 
   /// Leaves every record to the hash of its key.
-  public static final KeyLocations NONE = new KeyLocations("", "");
+  public static final KeyLocations NONE = new KeyLocations("", 0);
 
   /// The heap of an entry, without its key's bytes.
   private static final int ENTRY_BYTES = 250;
 
   private static final long HEAP_BYTES_MAX = ProcessHeap.BYTES / 4;
 
+  /// The size of the largest topic that is read.
+  private static final long TOPIC_BYTES_MAX = 1L << 30;
+
   private final String topic;
-  private final String remedy;
+  private final int partitionCount;
   private final Map<ByteBuffer, SortedSet<Integer>> partitions = new HashMap<>();
+  private final Map<ByteBuffer, CopyTimes> copyTimes = new HashMap<>();
   private long heapBytes;
 
-  /// Whether the user may not learn if the topic is compacted.
-  private boolean isUnknown;
+  /// The timestamps of a key's latest copies.
+  ///
+  /// @param firstMs that of the first copy; each further one has a millisecond more
+  /// @param lastMs that of the last copy
+  private record CopyTimes(long firstMs, long lastMs) {}
 
-  private KeyLocations(String topic, String remedy) {
+  private KeyLocations(String topic, int partitionCount) {
     this.topic = topic;
-    this.remedy = remedy;
+    this.partitionCount = partitionCount;
   }
 
   /// Whether a producer would choose the record's partition by its key.
@@ -57,80 +66,131 @@ public final class KeyLocations {
     return record.key() != null && record.partition() == ProducerRecord.ANY;
   }
 
-  /// Reads the topic if it is compacted and has several partitions.
+  /// Reads the topic if it is compacted and has several partitions, and else returns [#NONE].
   ///
   /// @param wanted selects the keys to find
   /// @param hasTime is asked before each fetch
   /// @param remedy ends the message of a refusal
-  /// @throws ToolFailure if the topic can't be read within the time and the heap
+  /// @throws ToolFailure if the topic or its configs can't be read within the limits
   public static KeyLocations find(
       BlockingAdmin admin,
       String name,
       Predicate<ByteBuffer> wanted,
       BooleanSupplier hasTime,
       String remedy) {
-    var keys = new KeyLocations(name, remedy);
+    return find(admin, name, wanted, hasTime, remedy, TOPIC_BYTES_MAX);
+  }
+
+  /// The same with another limit on the topic's size.
+  public static KeyLocations find(
+      BlockingAdmin admin,
+      String name,
+      Predicate<ByteBuffer> wanted,
+      BooleanSupplier hasTime,
+      String remedy,
+      long bytesMax) {
     Topology.Topic topic = Lookups.topic(admin, name);
     if (topic == null || topic.partitions().size() <= 1) {
-      return keys;
+      return NONE;
     }
     Retention retention = Retention.ifAllowed(admin, name);
-    keys.isUnknown = retention == null;
-    if (retention != null && retention.compacts()) {
-      int count = topic.partitions().size();
-      try {
+    if (retention == null ? isEmpty(admin, topic) : !retention.compacts()) {
+      return NONE;
+    }
+    int count = topic.partitions().size();
+    var keys = new KeyLocations(name, count);
+    try {
+      if (retention == null) {
+        throw new ToolFailure(
+            ErrorCode.TOPIC_AUTHORIZATION_FAILED, "can't read the configs of " + name);
+      }
+      requireWithin(bytesMax, sampledBytes(admin, topic));
+      keys.scan(
+          admin,
+          topic,
+          hasTime,
+          bytesMax,
+          (key, index) -> Murmur2.partition(key, count) != index && wanted.test(key));
+      if (!keys.partitions.isEmpty()) {
+        // A key may have a value in its hash's partition too. Asking only now saves the heap for
+        // all keys that are only there.
         keys.scan(
             admin,
             topic,
             hasTime,
-            (key, index) -> Murmur2.partition(key, count) != index && wanted.test(key));
-        if (!keys.partitions.isEmpty()) {
-          // A key may have a value in its hash's partition too. Asking only now saves the heap for
-          // all keys that are only there.
-          keys.scan(
-              admin,
-              topic,
-              hasTime,
-              (key, index) ->
-                  Murmur2.partition(key, count) == index && keys.partitions.containsKey(key));
-        }
-      } catch (ToolFailure failure) {
-        throw keys.refusal(failure.code(), String.valueOf(failure.getMessage()));
+            bytesMax,
+            (key, index) ->
+                Murmur2.partition(key, count) == index && keys.partitions.containsKey(key));
       }
+    } catch (ToolFailure failure) {
+      throw new ToolFailure(
+          failure.code(),
+          "can't look up which partitions of %s have the keys: %s; %s"
+              .formatted(name, failure.getMessage(), remedy));
     }
     return keys;
   }
 
   /// A copy of the record for each partition in which its key has a value, or else the record.
   ///
-  /// @throws ToolFailure for a tombstone that may miss its key's value
+  /// An Iceberg table orders a key's records in different partitions by their timestamps, and is
+  /// blocked by equal ones. So the last copy has the record's time, and the others earlier ones. It
+  /// goes to the hash's partition, if that has a value.
   public List<ProducerRecord> place(ProducerRecord record) {
-    if (!isPlacedByKey(record)) {
+    if (!isPlacedByKey(record)
+        || !(record.key() instanceof ByteBuffer key)
+        || !(partitions.get(key) instanceof SortedSet<Integer> found)) {
       return List.of(record);
-    } else if (isUnknown && record.value() == null) {
-      throw refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED, "this user may not read its configs");
+    } else if (found.size() == 1) {
+      return List.of(copy(record, found.first(), record.timestampMs()));
     }
-    SortedSet<Integer> found = partitions.isEmpty() ? null : partitions.get(record.key());
-    return found == null
-        ? List.of(record)
-        : found.stream()
-            .map(
-                index ->
-                    new ProducerRecord(
-                        topic,
-                        index,
-                        record.timestampMs(),
-                        record.key(),
-                        record.value(),
-                        record.headers()))
-            .toList();
+    List<Integer> order = new ArrayList<>(found);
+    Integer ofHash = Murmur2.partition(key, partitionCount);
+    if (order.remove(ofHash)) {
+      order.add(ofHash);
+    }
+    int others = order.size() - 1;
+    long ownMs =
+        record.timestampMs() == ProducerRecord.NOW
+            ? System.currentTimeMillis()
+            : record.timestampMs();
+    long lastMs = Math.max(ownMs, others);
+    long firstMs = lastMs - others;
+    if (copyTimes.get(key) instanceof CopyTimes before && firstMs <= before.lastMs()) {
+      // Otherwise a copy could have the time of the previous record's copy in another partition.
+      firstMs = Math.min(firstMs, before.firstMs());
+    }
+    copyTimes.put(key.duplicate(), new CopyTimes(firstMs, lastMs));
+    List<ProducerRecord> copies = new ArrayList<>();
+    for (int i = 0; i <= others; i++) {
+      copies.add(copy(record, order.get(i), i == others ? lastMs : firstMs + i));
+    }
+    return copies;
   }
 
-  private ToolFailure refusal(ErrorCode code, String reason) {
-    return new ToolFailure(
-        code,
-        "can't look up which partitions of %s have the keys: %s; %s"
-            .formatted(topic, reason, remedy));
+  private ProducerRecord copy(ProducerRecord record, int partition, long timestampMs) {
+    return new ProducerRecord(
+        topic, partition, timestampMs, record.key(), record.value(), record.headers());
+  }
+
+  private static boolean isEmpty(BlockingAdmin admin, Topology.Topic topic) {
+    return Lookups.offsets(admin, topic, Admin.EARLIEST)
+        .equals(Lookups.offsets(admin, topic, Admin.LATEST));
+  }
+
+  /// The brokers' sample lacks the newest records, so a scan also counts what it reads.
+  private static long sampledBytes(BlockingAdmin admin, Topology.Topic topic) {
+    Topology cluster = admin.ask((one, reply) -> one.brokers().list(reply));
+    return new Activity(admin, cluster.brokers().keySet())
+        .topic(topic.name(), Long.MAX_VALUE).partitions().stream()
+            .mapToLong(each -> each.sizeBytes())
+            .sum();
+  }
+
+  private static void requireWithin(long bytesMax, long bytes) {
+    if (bytes > bytesMax) {
+      throw new ToolFailure("the topic has more than %d MiB".formatted(bytesMax >> 20));
+    }
   }
 
   /// Reads open transactions too, since they may commit.
@@ -138,8 +198,10 @@ public final class KeyLocations {
       BlockingAdmin admin,
       Topology.Topic described,
       BooleanSupplier hasTime,
+      long bytesMax,
       BiPredicate<ByteBuffer, Integer> wanted) {
     var buffer = new FetchBuffer(ProcessHeap.bytes(HeapBudget.Share.LARGE_BATCH));
+    long bytes = 0;
     Map<TopicPartition, Long> ends = Lookups.offsets(admin, described, Admin.LATEST);
     for (var start : Lookups.offsets(admin, described, Admin.EARLIEST).entrySet()) {
       int index = start.getKey().partition();
@@ -153,6 +215,8 @@ public final class KeyLocations {
           throw new ToolFailure("reading the topic takes too long");
         }
         for (RecordBatch batch : cursor.next(TopicScan.FETCH_BYTES).visible()) {
+          bytes += batch.sizeInBytes();
+          requireWithin(bytesMax, bytes);
           cursor.visit(
               batch,
               TopicScan.RECORD_BYTES_MAX,
