@@ -424,6 +424,15 @@ describe("the console of three nodes", () => {
       (await (await saved).fetchPostData()) ?? "",
       /JsonConverter","value.converter.schemas.enable":"false"/,
     );
+
+    await tab.answer("connector-plugins", { plugins: [{ className: "FileStreamSink", type: "sink", version: "1" }] });
+    await tab.answer("connectors/copy", {});
+    await tab.go("connectors?dialog=create");
+    await tab.fill("Name", "copy");
+    await tab.choose("Plugin", "FileStreamSink");
+    const created = tab.page.waitForRequest((request) => request.method() === "PUT");
+    await tab.click("Create connector");
+    assert.match((await (await created).fetchPostData()) ?? "", /"deadLetters":false/);
   });
 
   test("a list of 10,000 topics has only the visible rows in the document", async (context) => {

@@ -38,11 +38,11 @@ export function NewConnector({ taken }: { taken: string[] }) {
   const [name, setName] = useState("");
   const [plugin, setPlugin] = useState("");
   const form = useSettings({}, { name: name.trim(), [CLASS]: plugin });
-  const [deadLetters, setDeadLetters] = useState(true);
+  const [deadLetters, setDeadLetters] = useState(false);
   const isSink = plugins.data?.plugins.some(({ className, type }) => className === plugin && type === "sink");
   const exists = taken.includes(name.trim());
-  const create = async () => {
-    await form.save(isSink && deadLetters);
+  const create = async (_confirm: string, force: boolean) => {
+    await form.save(isSink && deadLetters, force);
     navigate(link(["connectors", name.trim()]));
     return `Created ${name}.`;
   };
@@ -111,13 +111,13 @@ function useSettings(initial: Settings, fixed: Settings & { name: string }) {
     { enabled: Boolean(settings[CLASS]), refreshMs: 0, keep: true },
   );
 
-  const save = async (deadLetters = false) => {
+  const save = async (deadLetters = false, force = false) => {
     setSubmitted(true);
     const all = { ...given, ...parseSettings(more), ...fixed };
     const { fields } = await call("POST /connector-plugins/validate", { settings: all });
     const errors = fields.flatMap((field) => field.errors.map((error) => `${field.name}: ${error}`));
     if (errors.length > 0) throw new Error(errors.join("\n"));
-    await call("PUT /connectors/{connector}", { connector: fixed.name, settings: all, deadLetters });
+    await call("PUT /connectors/{connector}", { connector: fixed.name, settings: all, deadLetters, force });
   };
   const input = (field: FormField) => (
     <SettingField

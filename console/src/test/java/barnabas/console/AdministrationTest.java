@@ -369,6 +369,14 @@ class AdministrationTest {
   }
 
   @Test
+  void aNewSinkNeedsADecisionOnTruncates() {
+    String sink =
+        "{'settings':{'connector.class':'JdbcSink','delete.enabled':'true','collection.name.format':'orders'}}";
+
+    assertThat(api.send("PUT connectors/rows", sink).refused(400)).contains("truncate.enabled");
+  }
+
+  @Test
   void aDeadLetterIsSentAgainOnce() {
     api.send("POST topics", "{'name':'letters','partitions':1}").done();
     api.send("POST topics/letters/records", "{'records':[{'value':{'text':'a'}}]}").done();

@@ -4,6 +4,7 @@ import barnabas.admin.queues.DeadLetterTopic;
 import barnabas.admin.queues.SinkDefaults;
 import barnabas.client.NodeAdmin;
 import barnabas.client.Topology;
+import barnabas.connect.ConnectorDefaults;
 import barnabas.console.http.Call;
 import barnabas.console.http.Route.Confirmation;
 import barnabas.console.http.Routes;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// The routes for connectors, which forward to this node's worker. The worker sees the broker's
 /// address, so the permissions are checked here too.
 record ConnectRoutes(ServiceClient services) {
+  private static final int ATTEMPTS_MAX = 120;
+  private static final long RETRY_MS = 250;
+
   /// @param state of the worker: `running`, `starting`, `installing`, `failed`, `idle` without
   ///   plugins, or `disabled`
   record Connectors(String state, String reason, List<ConnectorRow> connectors) {}
@@ -47,7 +51,9 @@ record ConnectRoutes(ServiceClient services) {
   /// They include `connector.class`.
   ///
   /// @param deadLetters for a sink: whether to add the dead-letter settings of `connect add`
-  record ConnectorSettings(Map<String, String> settings, @Nullable Boolean deadLetters) {}
+  /// @param force whether a new connector continues at the offsets of a removed one of its name
+  record ConnectorSettings(
+      Map<String, String> settings, @Nullable Boolean deadLetters, @Nullable Boolean force) {}
 
   record ConnectorForm(List<FormField> fields) {}
 
@@ -132,12 +138,66 @@ record ConnectRoutes(ServiceClient services) {
   }
 
   private void put(Call call, ConnectorSettings given) throws IOException, InterruptedException {
+    call.user().require(Operation.ALTER_CONFIGS, Resource.CLUSTER);
+    String name = call.path("connector");
+    String path = connector(call);
+    Map<String, String> stored =
+        list(call).connectors().stream()
+            .filter(row -> row.name().equals(name.strip()))
+            .map(ConnectorRow::settings)
+            .findAny()
+            .orElse(Map.of());
     Map<String, String> settings = new TreeMap<>(given.settings);
     if (Boolean.TRUE.equals(given.deadLetters)) {
-      SinkDefaults.addDeadLetters(settings, call.path("connector"));
+      SinkDefaults.addDeadLetters(settings, name);
     }
-    DeadLetterTopic.create(call.admin(), settings);
-    change(call, "PUT", connector(call) + "/config", settings);
+    if (stored.isEmpty() && ConnectorDefaults.undecided(settings) instanceof String reason) {
+      throw ApiError.invalid("Refused: " + reason + ".");
+    }
+    DeadLetterTopic.create(call.admin(), settings, stored);
+    if (stored.isEmpty() && !Boolean.TRUE.equals(given.force)) {
+      create(call, path, settings);
+    } else {
+      change(call, "PUT", path + "/config", settings);
+    }
+  }
+
+  /// Connect shows offsets only for a connector that exists, so the connector is created stopped.
+  private void create(Call call, String path, Map<String, String> settings)
+      throws IOException, InterruptedException {
+    String name = call.path("connector");
+    change(
+        call,
+        "POST",
+        "/connectors",
+        Map.of("name", name, "config", settings, "initial_state", "STOPPED"));
+    try {
+      if (!afterRebalance(call, "GET", path + "/offsets").path("offsets").isEmpty()) {
+        throw ApiError.needsForce(
+            List.of(
+                "a removed connector named %s has left offsets, and this one would skip the records before them; another name avoids that"
+                    .formatted(name)));
+      }
+    } catch (ApiError e) {
+      afterRebalance(call, "DELETE", path);
+      throw e;
+    }
+    afterRebalance(call, "PUT", path + "/resume");
+  }
+
+  /// A new connector makes the workers rebalance, during which they answer with the status 409.
+  private JsonNode afterRebalance(Call call, String method, String path)
+      throws IOException, InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return change(call, method, path, null);
+      } catch (ApiError e) {
+        if (e.status() != 409 || attempt == ATTEMPTS_MAX) {
+          throw e;
+        }
+        call.admin().pause(RETRY_MS);
+      }
+    }
   }
 
   private static ConnectorRow row(JsonNode json) {

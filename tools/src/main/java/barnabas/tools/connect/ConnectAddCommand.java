@@ -108,7 +108,7 @@ public final class ConnectAddCommand implements Runnable {
         settings.putIfAbsent("poll.interval.ms", "50");
       }
       if (options.check(rest, settings, Map.of(), terminal)) {
-        DeadLetterTopic.create(workers.admin(), settings);
+        DeadLetterTopic.create(workers.admin(), settings, Map.of());
         create(workers, connector, settings);
         ConnectorStateWait.await(workers, connector.strip(), "added", terminal, "STOPPED");
       }

@@ -47,7 +47,8 @@ public final class ConnectSetCommand implements Runnable {
       throw ToolFailure.usage("give KEY=VALUE, --file or --unset");
     }
     try (var workers = new ConnectWorkers(here, terminal)) {
-      Map<String, String> all = workers.any().get(ConnectRest.path(name) + "/config").texts();
+      Map<String, String> stored = workers.any().get(ConnectRest.path(name) + "/config").texts();
+      Map<String, String> all = new LinkedHashMap<>(stored);
       for (String key : unset) {
         if (all.remove(key) == null) {
           throw new ToolFailure(name + " has no setting " + key);
@@ -55,8 +56,8 @@ public final class ConnectSetCommand implements Runnable {
       }
       all.putAll(changes);
       all.put(ConnectorSettings.NAME, name);
-      if (!options.dryRun && changes.keySet().stream().anyMatch(key -> key.startsWith("errors."))) {
-        DeadLetterTopic.create(workers.admin(), all);
+      if (!options.dryRun) {
+        DeadLetterTopic.create(workers.admin(), all, stored);
       }
       options.replace(workers, name, all, "changed", terminal);
     }

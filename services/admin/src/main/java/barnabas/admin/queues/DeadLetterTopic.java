@@ -5,10 +5,9 @@ import barnabas.admin.connection.Configs;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
-import barnabas.wire.CreateTopicsResponse.CreatableTopicResult;
-import barnabas.wire.ErrorCode;
-import java.util.List;
+import barnabas.client.QueueSetup;
 import java.util.Map;
+import java.util.Objects;
 
 /// Creates a sink's dead-letter topic before Connect does, with a higher size limit and unlimited
 /// retention. A dead letter is a record plus a stack trace, so it may exceed the default limit, and
@@ -20,9 +19,6 @@ public final class DeadLetterTopic {
   /// The maximum size that a worker's producer sends.
   private static final int RECORD_BYTES_MAX = 32 << 20;
 
-  private static final Map<String, String> CONFIGS =
-      Map.of(LIMIT, "" + RECORD_BYTES_MAX, "retention.ms", "-1", "retention.bytes", "-1");
-
   private DeadLetterTopic() {}
 
   /// Whether a sink's settings name a dead-letter topic, or let the sink skip records.
@@ -31,11 +27,20 @@ public final class DeadLetterTopic {
         || settings.getOrDefault("errors.tolerance", "").equalsIgnoreCase("all");
   }
 
-  /// An existing topic is not changed.
+  /// Does nothing unless an `errors.*` setting is new or changed. An existing topic is not changed.
   ///
   /// @param settings validated settings of a connector
+  /// @param stored the connector's present settings; empty for a new connector
   /// @throws ToolFailure if the topic can't be created, or would reject large dead letters
-  public static void create(BlockingAdmin admin, Map<String, String> settings) {
+  public static void create(
+      BlockingAdmin admin, Map<String, String> settings, Map<String, String> stored) {
+    if (settings.entrySet().stream()
+        .noneMatch(
+            each ->
+                each.getKey().startsWith("errors.")
+                    && !Objects.equals(each.getValue(), stored.get(each.getKey())))) {
+      return;
+    }
     String name = settings.getOrDefault(KEY + "name", "").strip();
     String replicas = settings.getOrDefault(KEY + "replication.factor", "-1").strip();
     if (!name.matches("[\\w.-]+") || !replicas.matches("-1|\\d{1,3}")) {
@@ -45,11 +50,10 @@ public final class DeadLetterTopic {
       requireLargeEnough(admin, name);
       return;
     }
-    var _ =
-        admin.askUnless(
-            List.of(ErrorCode.TOPIC_ALREADY_EXISTS),
-            CreatableTopicResult.DEFAULT,
-            (one, reply) -> one.createTopic(name, 1, Short.parseShort(replicas), CONFIGS, reply));
+    Map<String, String> configs = Map.of(LIMIT, "" + RECORD_BYTES_MAX);
+    admin.<Boolean>change(
+        (one, reply) ->
+            new QueueSetup(one).createRetaining(name, Short.parseShort(replicas), configs, reply));
   }
 
   private static void requireLargeEnough(BlockingAdmin admin, String name) {

@@ -215,6 +215,15 @@ public class ConnectFilesTest {
             + folder.resolve("in");
 
     assertThat(cli.attempt(add).output()).contains("has left offsets", "--resume");
+    String connectors = console + "/console/api/v1/connectors/";
+    String source =
+        "{\"settings\":{\"connector.class\":\"FileStreamSource\",\"topic\":\"fresh\",\"file\":\"%s\"}}"
+            .formatted(folder.resolve("in"));
+    assertThat(put(connectors + "lines", source)).contains("has left offsets");
+    assertThat(put(connectors + "fresh", source)).doesNotContain("error");
+    Scenarios.await(
+        "the console's connector", () -> cli.attempt("consume fresh").output().contains("one"));
+    cli.run("connect remove fresh");
     cli.run(add + " --reset-offsets");
 
     Scenarios.await("the first line", () -> cli.attempt("consume again").output().contains("one"));
