@@ -3,9 +3,15 @@ package barnabas.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.queues.DeadLetterTopic;
+import barnabas.admin.records.KeyLocations;
 import barnabas.application.Cluster;
 import barnabas.application.Producer;
+import barnabas.client.Murmur2;
+import barnabas.tools.connection.ConnectionOptions;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,12 +21,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /// With default options, a command neither loses nor falsifies records, or it refuses.
 @Tag("slow")
@@ -147,6 +155,140 @@ class SafeDefaultsTest extends OneBroker {
   }
 
   @Test
+  void theCopiesOfAKeyNeverShareATimeAndItsHashsPartitionHasTheLatest() {
+    run("topics create copies --partitions 3 --config cleanup.policy=compact").done();
+    input("0\tk\told\n1\tk\told\n2\tk\told\n", "produce copies --fields partition,key,value")
+        .done();
+    int ofHash = Murmur2.partition(ByteBuffer.wrap(new byte[] {'k'}), 3);
+
+    // The key comes after the first chunk of lines, so a second look-up finds it.
+    input(
+            "1\tother\tx\n".repeat(1_000) + "5000\tk\tnew\n5001\tk\tnew\n",
+            "produce copies --fields timestamp,key,value")
+        .done();
+
+    var partitions = new TreeMap<Long, Set<Integer>>();
+    for (String line : run("consume copies --format %s,%T,%p\\n").done()) {
+      String[] parts = line.split(",", -1);
+      if (parts[0].equals("new")) {
+        partitions
+            .computeIfAbsent(Long.valueOf(parts[1]), _ -> new TreeSet<>())
+            .add(Integer.valueOf(parts[2]));
+      }
+    }
+    assertThat(partitions)
+        .containsOnlyKeys(4998L, 4999L, 5000L, 5001L)
+        .containsEntry(5000L, Set.of(ofHash))
+        .containsEntry(5001L, Set.of(ofHash));
+    assertThat(partitions.values()).allMatch(each -> each.size() == 1);
+  }
+
+  @Test
+  void theKeysOfAFileAreLookedUpUnlessTheTopicIsTooLarge() throws IOException {
+    run("topics create bulky --partitions 2 --config cleanup.policy=compact").done();
+    input("0\tk\told\n1\tk\told\n", "produce bulky --fields partition,key,value").done();
+    Path file = Files.writeString(folder.resolve("keys.txt"), "a:x\n".repeat(1_500) + "k:new\n");
+
+    run("produce bulky -K : --file " + file).done();
+
+    assertThat(run("consume bulky").done()).filteredOn("new"::equals).hasSize(2);
+    try (var admin = admin(broker)) {
+      assertThatThrownBy(
+              () -> KeyLocations.find(admin, "bulky", _ -> true, () -> true, "--by-hash", 100))
+          .hasMessageContainingAll("the topic has more than", "--by-hash");
+    }
+  }
+
+  private static BlockingAdmin admin(Broker broker) {
+    var options = new ConnectionOptions();
+    new CommandLine(options).parseArgs("-b", broker.address);
+    return options.admin();
+  }
+
+  @Test
+  void unknownConfigsAndGroupsAreNotTakenForHarmlessOnes(@TempDir Path own) throws Exception {
+    var settings =
+        Map.of(
+            "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "allow.everyone.if.no.acl.found", "true",
+            "offsets.topic.num.partitions", "1");
+    try (var secured = new Broker(own, settings);
+        var client = Cluster.at(secured.address);
+        var worker = client.queueConsumer(Map.of("group.id", "shared"))) {
+      Function<String, CommandResult> run = command -> secured.run(command.split(" "));
+      for (String topic : List.of("dark", "hidden", "open")) {
+        secured.input("x\n", "produce", topic).done();
+      }
+      run.apply("groups reset g --topic dark --to-earliest --execute").done();
+      run.apply("queues reset old --topic open --to-earliest --execute").done();
+      run.apply("configs delete --group old share.isolation.level").done();
+      worker.subscribe("hidden");
+      assertThat(worker.poll(Duration.ofMinutes(1))).hasSize(1);
+      String allow = "acls add --user ANONYMOUS --operation ";
+      for (String operation : List.of("read", "write", "delete", "alter")) {
+        run.apply(allow + operation + " --topic dark").done();
+      }
+      run.apply(allow + "alter-configs --group old").done();
+      run.apply("acls add --user other --operation read --topic hidden").done();
+
+      for (String command :
+          List.of(
+              "topics delete dark",
+              "topics trim dark --to-latest --execute",
+              "topics alter dark --partitions 3",
+              "groups delete g",
+              "groups forget g --topic dark")) {
+        assertThat(run.apply(command).refused())
+            .contains("can't read the configs of dark", "--force");
+      }
+      assertThat(secured.input("v\n", "produce", "dark", "-k", "k").refused())
+          .contains("can't read the configs of dark", "--by-hash");
+      secured.input("v\n", "produce", "dark", "-k", "k", "--by-hash").done();
+      run.apply("topics delete dark --force").done();
+
+      assertThat(run.apply("queues set old --attempts 3 --json").out())
+          .contains("share.delivery.count.limit")
+          .doesNotContain("share.isolation.level");
+      try (var second = client.queueConsumer(Map.of("group.id", "shared"))) {
+        second.subscribe("open");
+        assertThat(second.poll(Duration.ofMinutes(1))).hasSize(1);
+      }
+    }
+  }
+
+  @Test
+  void aTopicWithDeadLettersIsDeletedOnlyByForce() {
+    run("topics create mail").done();
+    run("queues reset mailers --topic mail --to-earliest --execute").done();
+    run("topics delete mailers.dlq --dry-run").done();
+    input("letter\n", "produce mailers.dlq").done();
+
+    assertThat(run("topics delete mailers.dlq").refused())
+        .contains("dead letters of the queue mailers");
+    assertThat(run("configs describe --topic mailers.dlq").out())
+        .containsPattern("retention.bytes\\W+-1");
+  }
+
+  @Test
+  void aSinksDeadLetterTopicObeysARuleAndIsCheckedOnlyWhenItsSettingsChange(@TempDir Path own)
+      throws Exception {
+    try (var ruled =
+            new Broker(own, Map.of("topic.rules.configs", "retention.ms=3600000..2592000000"));
+        var admin = admin(ruled)) {
+      String key = "errors.deadletterqueue.topic.name";
+      ruled.run("topics", "create", "small").done();
+
+      DeadLetterTopic.create(admin, Map.of(key, "letters"), Map.of());
+      DeadLetterTopic.create(admin, Map.of(key, "small", "tasks.max", "2"), Map.of(key, "small"));
+
+      assertThat(ruled.run("topics", "list").out()).contains("letters");
+      assertThatThrownBy(
+              () -> DeadLetterTopic.create(admin, Map.of(key, "small"), Map.of(key, "letters")))
+          .hasMessageContaining("too large for small");
+    }
+  }
+
+  @Test
   void aBareNumberIsAnOffsetOrIsRefused() {
     input("x\n".repeat(300), "produce range").done();
 
@@ -189,8 +331,9 @@ class SafeDefaultsTest extends OneBroker {
 
   @Test
   void aTopicThatAServiceNeedsIsDeletedOnlyByForce() {
-    run("topics create _barnabas_sql barnabas-connect-configs sales spare").done();
-    String source = "{\"statements\":[\"CREATE STREAM S WITH (KAFKA_TOPIC='sales');\"]}";
+    run("topics create _barnabas_sql barnabas-connect-configs sales sales.dlq spare").done();
+    String source =
+        "{\"statements\":[\"CREATE STREAM S WITH (KAFKA_TOPIC='sales', DEAD_LETTER_TOPIC='sales.dlq');\"]}";
     input("query/Q1 " + source + "\n", "produce _barnabas_sql -K", " ").done();
     input(
             "source/T " + source.replace("STREAM S", "TABLE T") + "\n",
@@ -214,6 +357,7 @@ class SafeDefaultsTest extends OneBroker {
         .contains("the SQL query Q1", "the connector archive")
         .doesNotContain("removed");
     assertThat(run("topics delete _barnabas_sql").refused()).contains("the state of SQL");
+    assertThat(run("topics delete sales.dlq").refused()).contains("the SQL query Q1");
     run("topics delete spare").done();
     run("topics delete sales _barnabas_sql barnabas-connect-configs --force").done();
   }
