@@ -1,10 +1,13 @@
 package barnabas.tools;
 
+import barnabas.admin.connection.BlockingAdmin;
 import barnabas.host.Server;
 import barnabas.host.config.StartRefused;
+import barnabas.tools.connection.ConnectionOptions;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import picocli.CommandLine;
 
 /// A real broker on a port of its own in this process.
 public final class Broker implements AutoCloseable {
@@ -50,6 +53,13 @@ public final class Broker implements AutoCloseable {
     all[args.length] = "-b";
     all[args.length + 1] = address;
     return CommandResult.patiently(text, all);
+  }
+
+  /// The connection that a command would have.
+  BlockingAdmin admin() {
+    var options = new ConnectionOptions();
+    new CommandLine(options).parseArgs("-b", address);
+    return options.admin();
   }
 
   @Override

@@ -97,7 +97,7 @@ class TopicsCommandTest {
     var result = broker.run("topics", "alter", "watched", "--partitions", "5");
 
     assertThat(result.done()).containsExactly("watched has 5 partitions");
-    assertThat(result.err()).contains("another partition");
+    assertThat(result.err()).isEmpty();
     assertThat(broker.run("groups", "describe", "of-watched").out())
         .containsPattern("watched +4 +0");
     assertThat(broker.run("groups", "describe", "of-unrelated").out()).doesNotContain("watched");
