@@ -61,6 +61,11 @@ public final class ConnectAddCommand implements Runnable {
       description = "Deletes the offsets of a removed connector of this name.")
   boolean resetOffsets;
 
+  @Option(
+      names = "--allow-stale-rows",
+      description = "Lets a source of Debezium write a snapshot into topics that have records.")
+  boolean allowsStaleRows;
+
   @Mixin SettingOptions options = new SettingOptions();
   @Mixin PluginOptions libraries = new PluginOptions();
   @Mixin ConnectionOptions here = new ConnectionOptions();
@@ -107,7 +112,15 @@ public final class ConnectAddCommand implements Runnable {
         // With Debezium's default of 500 ms, a change may take over a second to reach its topic.
         settings.putIfAbsent("poll.interval.ms", "50");
       }
-      if (options.check(rest, settings, Map.of(), terminal)) {
+      boolean stores = options.check(rest, settings, Map.of(), terminal);
+      if (chosen.type().equals("source") && chosen.name().startsWith("io.debezium.")) {
+        var topics = new ChangeTopics(workers.admin(), settings);
+        topics.requireOrderedTruncates();
+        if (!resume && !allowsStaleRows) {
+          topics.requireNoEarlierRows();
+        }
+      }
+      if (stores) {
         DeadLetterTopic.create(workers.admin(), settings, Map.of());
         create(workers, connector, settings);
         ConnectorStateWait.await(workers, connector.strip(), "added", terminal, "STOPPED");

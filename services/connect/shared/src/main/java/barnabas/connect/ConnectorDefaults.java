@@ -1,5 +1,6 @@
 package barnabas.connect;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -21,17 +22,23 @@ public final class ConnectorDefaults {
   private static final String TOPICS = "topic.creation.default.";
 
   private static final String SKIPPED = "skipped.operations";
+  private static final String INTERVALS = "interval.handling.mode";
+  private static final String FAILURES = "event.converting.failure.handling.mode";
+
+  /// The defaults that only a new source gets, and that it then keeps.
+  private static final List<String> OF_NEW_SOURCES = List.of(SKIPPED, INTERVALS, FAILURES);
+
   private static final String TRUNCATE = "truncate.enabled";
 
   private final Map<String, String> given;
   private final SortedMap<String, String> missing = new TreeMap<>();
 
-  /// Whether a connector's topics may be older than these defaults, and so be compacted.
-  private final boolean hasOlderTopics;
+  /// Whether the connector is older than these defaults. Its topics may then be compacted.
+  private final boolean isOlder;
 
-  private ConnectorDefaults(Map<String, String> given, boolean hasOlderTopics) {
+  private ConnectorDefaults(Map<String, String> given, boolean isOlder) {
     this.given = given;
-    this.hasOlderTopics = hasOlderTopics;
+    this.isOlder = isOlder;
   }
 
   /// The settings to store for a request.
@@ -46,7 +53,7 @@ public final class ConnectorDefaults {
       added.forEach(key -> all.remove(key, stored.get(key)));
     }
     SortedMap<String, String> missing =
-        missingFrom(all, !stored.isEmpty() && !added.contains(SKIPPED));
+        missingFrom(all, !stored.isEmpty() && Collections.disjoint(added, OF_NEW_SOURCES));
     all.putAll(missing);
     if (!missing.isEmpty()) {
       all.put(ADDED, String.join(",", missing.keySet()));
@@ -64,8 +71,8 @@ public final class ConnectorDefaults {
   }
 
   private static SortedMap<String, String> missingFrom(
-      Map<String, String> settings, boolean hasOlderTopics) {
-    var defaults = new ConnectorDefaults(settings, hasOlderTopics);
+      Map<String, String> settings, boolean isOlder) {
+    var defaults = new ConnectorDefaults(settings, isOlder);
     defaults.keepNulls();
     if (defaults.text("errors.tolerance").equalsIgnoreCase("all")) {
       // Otherwise good records are skipped while the schema registry is down.
@@ -99,6 +106,7 @@ public final class ConnectorDefaults {
       keepChanges();
       if (name.endsWith("Postgres")) {
         reselectLargeValues();
+        keepValues();
       }
     }
   }
@@ -131,27 +139,38 @@ public final class ConnectorDefaults {
   /// The topics are not compacted: compaction would delete an outbox's events, and such a topic
   /// refuses records without a key, which a `TRUNCATE` and a table without a primary key give.
   private void keepChanges() {
-    add(TOPICS + "partitions", "-1");
+    // A TRUNCATE is in order with the rows only within one partition.
+    add(TOPICS + "partitions", isOlder ? "-1" : "1");
     add(TOPICS + "replication.factor", "-1");
-    List<String> policies =
+    boolean carriesTruncates =
         given.keySet().stream()
-            .filter(key -> key.matches("topic\\.creation\\..*\\.cleanup\\.policy"))
-            .map(this::text)
-            .toList();
+            .noneMatch(
+                key ->
+                    (key.matches("topic\\.creation\\..*\\.cleanup\\.policy")
+                            && text(key).contains("compact"))
+                        || (key.matches("topic\\.creation\\..*\\.partitions")
+                            && !text(key).equals("1")));
     if (!given.containsKey(TOPICS + "cleanup.policy")) {
       add(TOPICS + "retention.ms", "-1");
       add(TOPICS + "retention.bytes", "-1");
     }
     // With these transforms, a topic has the rows of several tables, or no rows at all.
-    if (!hasOlderTopics
-        && !hasTransform(".*(EventRouter|LogicalTableRouter)")
-        && policies.stream().noneMatch(policy -> policy.contains("compact"))) {
+    if (!isOlder && !hasTransform(".*(EventRouter|LogicalTableRouter)") && carriesTruncates) {
       add(SKIPPED, "none");
     }
   }
 
   private boolean hasTransform(String typePattern) {
     return transforms().anyMatch(each -> text(each + ".type").matches(typePattern));
+  }
+
+  /// Otherwise a month counts as 30.4 days, and a value that can't be converted, such as a numeric
+  /// NaN, becomes NULL. An older connector keeps the types of its topics.
+  private void keepValues() {
+    if (!isOlder) {
+      add(INTERVALS, "string");
+      add(FAILURES, "fail");
+    }
   }
 
   /// PostgreSQL's log lacks a large (TOAST) value that an update has not changed.

@@ -64,6 +64,23 @@ class ConnectorDefaultsTest {
     assertThat(complete(own, own)).doesNotContainKey("skipped.operations");
   }
 
+  @Test
+  void aTruncateIsSentOnlyIntoTopicsWithOnePartition() {
+    String partitions = "topic.creation.default.partitions";
+
+    assertThat(missingFrom(Map.of(CLASS, "PostgresConnector"))).containsEntry(partitions, "1");
+    assertThat(missingFrom(Map.of(CLASS, "PostgresConnector", partitions, "3")))
+        .doesNotContainKey("skipped.operations");
+  }
+
+  @Test
+  void aSourceThatSendsNoTruncatesKeepsItsOtherDefaultsAtAChange() {
+    Map<String, String> own = Map.of(CLASS, "PostgresConnector", "skipped.operations", "t");
+    Map<String, String> stored = complete(own, Map.of());
+
+    assertThat(complete(stored, stored)).isEqualTo(stored).containsKey("interval.handling.mode");
+  }
+
   private static Map<String, String> missingFrom(Map<String, String> given) {
     Map<String, String> all = complete(given, Map.of());
     all.keySet().removeAll(given.keySet());

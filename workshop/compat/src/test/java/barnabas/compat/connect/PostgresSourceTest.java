@@ -129,7 +129,8 @@ final class PostgresSourceTest {
   void nullsLargeValuesAndTruncatesArriveByDefault() throws Exception {
     shop.database.sql(
         """
-        CREATE TABLE people (id int PRIMARY KEY, consent boolean DEFAULT true, story text, age int);
+        CREATE TABLE people (id int PRIMARY KEY, consent boolean DEFAULT true, story text, age int,
+          term interval DEFAULT '1 month 2 days');
         ALTER TABLE people ALTER story SET STORAGE EXTERNAL;
         INSERT INTO people VALUES (1, NULL, repeat('x', 9000), 1);
         GRANT SELECT ON people TO debezium;
@@ -144,7 +145,7 @@ final class PostgresSourceTest {
         transforms=row,drop
         transforms.row.type=io.debezium.transforms.ExtractNewRecordState
         transforms.drop.type=org.apache.kafka.connect.transforms.ReplaceField$Value
-        transforms.drop.exclude=story
+        transforms.drop.exclude=story,term
         """);
     try (var people = new Changes(broker, "people.public.people");
         var flat = new Changes(broker, "flat.public.people")) {
@@ -162,6 +163,7 @@ final class PostgresSourceTest {
               one -> {
                 assertThat(one.at("/after/consent")).hasToString("null");
                 assertThat(one.at("/after/story").asText()).hasSize(9000);
+                assertThat(one.at("/after/term").asText()).startsWith("P0Y1M2D");
               });
       assertThat(flat.await(3))
           .map(ConsumerRecord::value)
@@ -172,6 +174,13 @@ final class PostgresSourceTest {
       assertThat(cli.run("topics describe people.public.people"))
           .containsPattern("retention.ms\\W+-1");
     }
+    String again =
+        "connect add postgres --name again --set slot.name=again --file "
+            + shop.folder.resolve("people.properties");
+    assertThat(cli.attempt(again).output()).contains("--allow-stale-rows");
+    cli.run("topics create split.public.people --partitions 3");
+    assertThat(cli.attempt(again + " --set topic.prefix=split").output())
+        .contains("skipped.operations=t");
   }
 
   private static void addPeople(String name, String more) throws Exception {

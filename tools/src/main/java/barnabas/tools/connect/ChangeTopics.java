@@ -1,0 +1,71 @@
+package barnabas.tools.connect;
+
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.records.Retention;
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.Admin;
+import barnabas.client.Topology;
+import barnabas.connect.ConnectorDefaults;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Checks the existing topics that a new source of Debezium would write.
+///
+/// @param settings as the user has given them
+record ChangeTopics(BlockingAdmin admin, Map<String, String> settings) {
+  private static final String SKIPPED = "skipped.operations";
+
+  /// A `TRUNCATE` has no key. So a compacted topic refuses it, and in one of several partitions it
+  /// has no order with the rows before and after it.
+  void requireOrderedTruncates() {
+    if (settings.containsKey(SKIPPED)
+        || !ConnectorDefaults.complete(settings, Map.of()).containsKey(SKIPPED)) {
+      return;
+    }
+    for (Topology.Topic topic : existing()) {
+      if (topic.partitions().size() > 1
+          || (Retention.ifAllowed(admin, topic.name()) instanceof Retention kept
+              && kept.compacts())) {
+        throw new ToolFailure(
+            "the topic %s is compacted or has several partitions, so it can't carry a TRUNCATE; if its table is never truncated, set %s=t; nothing was changed"
+                .formatted(topic.name(), SKIPPED));
+      }
+    }
+  }
+
+  /// A snapshot sends the present rows, and no deletion of those that an earlier source has sent.
+  void requireNoEarlierRows() {
+    if (settings.getOrDefault("snapshot.mode", "").matches("(?i)no_data|never|recovery")) {
+      return;
+    }
+    for (Topology.Topic topic : existing()) {
+      if (!Lookups.offsets(admin, topic, Admin.EARLIEST)
+          .equals(Lookups.offsets(admin, topic, Admin.LATEST))) {
+        throw new ToolFailure(
+            "the topic %s has records, and a new snapshot would not delete the rows that the database has lost since; give --resume, use another topic.prefix, empty the topic and its copies, or give --allow-stale-rows; nothing was changed"
+                .formatted(topic.name()));
+      }
+    }
+  }
+
+  /// Those named `PREFIX.SCHEMA.TABLE`, for the included tables.
+  private List<Topology.Topic> existing() {
+    String prefix = settings.getOrDefault("topic.prefix", "") + ".";
+    List<Pattern> tables =
+        Stream.of(settings.getOrDefault("table.include.list", ".*").split(",", -1))
+            .map(each -> Pattern.compile(each.strip(), Pattern.CASE_INSENSITIVE))
+            .toList();
+    Topology all = admin.ask((one, reply) -> one.describe(null, reply));
+    return all.topics().values().stream()
+        .filter(topic -> topic.name().startsWith(prefix))
+        .filter(
+            topic ->
+                tables.stream()
+                    .anyMatch(
+                        each -> each.matcher(topic.name().substring(prefix.length())).matches()))
+        .toList();
+  }
+}
