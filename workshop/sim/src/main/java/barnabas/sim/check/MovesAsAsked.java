@@ -82,7 +82,8 @@ public final class MovesAsAsked {
     if (oneChange && is.isr().size() < minIsr && !is.replicas().containsAll(was.isr())) {
       boolean fenced =
           is.replicas().stream().anyMatch(id -> was.isr().contains(id) && !is.isr().contains(id));
-      if (!fenced) {
+      // After an unclean election, the former ISR would discard the records that only it has.
+      if (!fenced && is.uncleanEpoch() != is.leaderEpoch()) {
         throw new Violation(
             PROMISE, "%s was %s, and is below its minimum ISR: %s".formatted(name, was, is));
       }
