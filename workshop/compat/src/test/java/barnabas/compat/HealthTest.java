@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +76,7 @@ final class HealthTest {
               + " CREATE STREAM copy AS SELECT * FROM doomed;");
       cli.run("topics delete doomed --force");
       startJoinAndFilter();
-      Files.move(store, folder.resolve("unmounted"));
+      mount("empty");
       cli.runWithInput("1\n", "produce tiered");
 
       expectEverywhere(
@@ -92,7 +93,7 @@ final class HealthTest {
       cli.attempt("doctor --bundle " + bundle);
       assertThat(bundle).content().contains("has rejected 1 record").doesNotContain(PRIVATE_TEXT);
 
-      Files.move(folder.resolve("unmounted"), store);
+      mount("volume");
       cli.run("sql", "TERMINATE ALL;");
       List.of("typed", "malformed").forEach(topic -> cli.run("tables delete " + topic));
       cli.run("configs delete --topic held retention.holds");
@@ -104,7 +105,7 @@ final class HealthTest {
   @Test
   @Tag("slow")
   void anUnreadableStoreAndAnUnfinishedImportAreInEveryView() throws Exception {
-    Path store = folder.resolve("store");
+    Path store = mount("volume");
     String settings =
         """
         remote.log.storage.url=%s
@@ -271,5 +272,13 @@ final class HealthTest {
     try (var answer = URI.create("http://" + url).toURL().openStream()) {
       return new String(answer.readAllBytes(), UTF_8);
     }
+  }
+
+  /// Points the store at a folder in one step, so that no write of the broker comes in between.
+  private Path mount(String name) throws IOException {
+    Path link =
+        Files.createSymbolicLink(
+            folder.resolve("next"), Files.createDirectories(folder.resolve(name)));
+    return Files.move(link, folder.resolve("store"), StandardCopyOption.ATOMIC_MOVE);
   }
 }
