@@ -84,7 +84,7 @@ class QueueRestoreTest extends BackupFixture {
       backup("").done();
       restore("").done();
       target.run("backup --full " + place()).done();
-      target.run("topics delete jobs q.dlq q.dlq.resent").done();
+      target.run("topics delete --force jobs q.dlq q.dlq.resent").done();
       restore("").done();
     }
 
