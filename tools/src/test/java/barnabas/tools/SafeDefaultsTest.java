@@ -141,9 +141,10 @@ class SafeDefaultsTest extends OneBroker {
         assertThat(run.apply(command).refused())
             .contains("can't read the configs of dark", "--force");
       }
-      assertThat(secured.input("v\n", "produce", "dark", "-k", "k").refused())
+      assertThat(secured.input("-\n", "produce", "dark", "-k", "k", "--null=-").refused())
           .contains("can't read the configs of dark", "--by-hash");
-      secured.input("v\n", "produce", "dark", "-k", "k", "--by-hash").done();
+      secured.input("-\n", "produce", "dark", "-k", "k", "--null=-", "--by-hash").done();
+      secured.input("v\n", "produce", "dark", "-k", "k").done();
       run.apply("topics delete dark --force").done();
 
       assertThat(run.apply("queues set old --attempts 3 --json").out())

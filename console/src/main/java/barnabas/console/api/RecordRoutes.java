@@ -210,14 +210,17 @@ record RecordRoutes(SchemaAccess registry, RecordMemory memory) {
             .collect(Collectors.toSet());
     long endNanos = System.nanoTime() + LOOKUP_NANOS_MAX;
     try {
-      return keys.isEmpty()
-          ? KeyLocations.NONE
-          : KeyLocations.find(
-              call.admin(),
-              call.path("topic"),
-              keys::contains,
-              () -> System.nanoTime() - endNanos < 0,
-              "the keys' hashes would choose the partitions");
+      KeyLocations found =
+          keys.isEmpty()
+              ? KeyLocations.NONE
+              : KeyLocations.find(
+                  call.admin(),
+                  call.path("topic"),
+                  keys::contains,
+                  () -> System.nanoTime() - endNanos < 0,
+                  "the keys' hashes would choose the partitions");
+      records.forEach(found::requirePlace);
+      return found;
     } catch (ToolFailure failure) {
       ApiError.requireForce(force, () -> List.of(String.valueOf(failure.getMessage())));
       return KeyLocations.NONE;

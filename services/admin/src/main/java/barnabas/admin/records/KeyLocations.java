@@ -27,6 +27,7 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the keys of a compacted topic that have a value outside the partition of their hash.
 /// Clients hash keys differently, and added partitions change the hash's partition. Compaction
@@ -50,6 +51,9 @@ public final class KeyLocations {
   private final Map<ByteBuffer, CopyTimes> copyTimes = new HashMap<>();
   private long heapBytes;
 
+  /// The refusal of tombstones, if the topic may be compacted but can't be read.
+  private @Nullable ToolFailure unknown;
+
   /// The timestamps of a key's latest copies.
   ///
   /// @param firstMs that of the first copy; each further one has a millisecond more
@@ -71,7 +75,7 @@ public final class KeyLocations {
   /// @param wanted selects the keys to find
   /// @param hasTime is asked before each fetch
   /// @param remedy ends the message of a refusal
-  /// @throws ToolFailure if the topic or its configs can't be read within the limits
+  /// @throws ToolFailure if the topic can't be read within the limits
   public static KeyLocations find(
       BlockingAdmin admin,
       String name,
@@ -99,11 +103,15 @@ public final class KeyLocations {
     }
     int count = topic.partitions().size();
     var keys = new KeyLocations(name, count);
+    if (retention == null) {
+      keys.unknown =
+          new ToolFailure(
+              ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+              "can't read the configs of %s, so a tombstone may miss its key's partition; %s"
+                  .formatted(name, remedy));
+      return keys;
+    }
     try {
-      if (retention == null) {
-        throw new ToolFailure(
-            ErrorCode.TOPIC_AUTHORIZATION_FAILED, "can't read the configs of " + name);
-      }
       requireWithin(bytesMax, sampledBytes(admin, topic));
       keys.scan(
           admin,
@@ -131,12 +139,22 @@ public final class KeyLocations {
     return keys;
   }
 
+  /// Refuses a tombstone of a user who may not read the topic's configs. Other records go by their
+  /// hash then, since the role of a producer has no such permission, and most topics are not
+  /// compacted.
+  public void requirePlace(ProducerRecord record) {
+    if (unknown != null && isPlacedByKey(record) && record.value() == null) {
+      throw unknown;
+    }
+  }
+
   /// A copy of the record for each partition in which its key has a value, or else the record.
   ///
   /// An Iceberg table orders a key's records in different partitions by their timestamps, and is
   /// blocked by equal ones. So the last copy has the record's time, and the others earlier ones. It
   /// goes to the hash's partition, if that has a value.
   public List<ProducerRecord> place(ProducerRecord record) {
+    requirePlace(record);
     if (!isPlacedByKey(record)
         || !(record.key() instanceof ByteBuffer key)
         || !(partitions.get(key) instanceof SortedSet<Integer> found)) {

@@ -86,7 +86,8 @@ class ReadAheadTest {
             throw new CancellationException();
           }
         };
-    var failing = new Flow.Input(input.records(), step, false, false, new int[0], false);
+    var failing =
+        new Flow.Input(input.records(), step, false, false, new int[0], false, input.deadLetters());
     var ahead = new ReadAhead(List.of(input), () -> List.of(failing));
     List<Received> records = new ArrayList<>();
     while (records.size() < 10) {
