@@ -44,7 +44,7 @@ final class HealthTest {
   @Test
   @Tag("slow")
   void brokenJobsAreInEveryViewUntilTheyAreRepaired() throws Exception {
-    Path store = folder.resolve("store");
+    Path store = mount("volume");
     String settings =
         """
         remote.log.storage.url=%s
@@ -124,12 +124,12 @@ final class HealthTest {
           "a record that is only in the store",
           () -> cli.run("topics describe old --json").matches("(?s).*\"onlyRemote\": *[1-9].*"));
       cli.run("topics create begun --config import.source=other/id");
-      Files.move(store, folder.resolve("unmounted"));
+      mount("empty");
       var consumed = CompletableFuture.supplyAsync(() -> cli.run("consume old"));
 
       expectEverywhere(Map.of("store_unreadable", "store.id", "import_unfinished", "interrupted"));
 
-      Files.move(folder.resolve("unmounted"), store);
+      mount("volume");
       cli.run("topics delete begun");
       assertThat(consumed.join()).contains("1");
       Scenarios.await("no problem", () -> cli.json("cluster").get("problems").isEmpty());
