@@ -277,7 +277,7 @@ public final class Segments {
 
   private void create(Segment added, Opening asking) {
     if (!has(added) || closed) {
-      notOpened(added, closed ? gone(added) : null, asking);
+      notOpened(added, gone(added), asking);
       return;
     }
     if (!state.acceptsAppends() && gate.isSwapping()) {

@@ -27,7 +27,7 @@ final class QueueSafeguards {
             late(
                 "block the later records of a key",
                 leavesOut(SHARE + "Dispatcher", "admit", "keyHash", 0)),
-            late("write dead letters", leavesOut(SHARE + "Locks", "archive", "isEmpty", 1)),
+            late("write dead letters", leavesOut(SHARE + "Locks", "archive", "hasDeadLetters", 0)),
             late("load the plan of dead letters", gives(SHARE + "DeadLetters", "restore", null)),
             late("skip aborted records", gives(SHARE + "Chunk", "isAborted", 0)))
         .map(each -> each.in(Seeds.QUEUES))
