@@ -31,10 +31,11 @@ final class HoldMutants {
     "replica.leader.Followers, awaitsVerification, HoldDecisionTest, aFormerLeaderKeepsItsLogIfTheRecordsThatItLacksAreDamaged",
     "replica.leader.IsrPolicy, knowsWhatIsNeeded, HoldDecisionTest, aFormerLeaderCopiesTheRecordsAgainThatOnlyItHasDeleted",
     "broker.coordination.HoldRevocations$Attempts, end, HoldRacesTest, aResetFailsWhileARemovalOnItsCoordinatorsBrokerDoesNotEnd",
+    "coordinator.hold.HeldOffsets, isQuery, HoldsTest, aSqlQueryHoldsItsSourceUntilItsOffsetsAreGone",
     "broker.measure.LagQueries, keepsUnreadable, " + MARKERS,
     "coordinator.state.CommittedOffset, repeats, " + MARKERS,
     "coordinator.assignment.ClusterTopics, namesHold, HoldsTest, aHoldWithoutAnOffsetBeginsAtTheOldestRecord",
-    "broker.coordination.QueueHoldWriter, compareSoon, HoldsTest, aQueueHoldsItsTopicWithoutAConfigUntilItIsDeleted"
+    "broker.coordination.ImplicitHoldWriter, compareSoon, HoldsTest, aImplicitHoldsItsTopicWithoutAConfigUntilItIsDeleted"
   })
   void aSeedRevealsAMissingSafeguard(String type, String method, String testClass, String test)
       throws Exception {

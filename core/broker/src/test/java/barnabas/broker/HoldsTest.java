@@ -8,6 +8,7 @@ import barnabas.metadata.image.Features;
 import barnabas.metadata.image.Holds;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ProblemKind;
+import barnabas.wire.SqlNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -78,7 +79,7 @@ class HoldsTest extends HeldTopicRig {
   }
 
   @Test
-  void aQueueHoldsTheRecordsThatItHasNotFinished() {
+  void aImplicitHoldsTheRecordsThatItHasNotFinished() {
     start(1, 1, Map.of());
     create(BY_TIME + " retention.holds=g");
     write(3);
@@ -94,7 +95,7 @@ class HoldsTest extends HeldTopicRig {
 
   @ParameterizedTest
   @ValueSource(longs = 1)
-  void aQueueHoldsItsTopicWithoutAConfigUntilItIsDeleted(long seed) {
+  void aImplicitHoldsItsTopicWithoutAConfigUntilItIsDeleted(long seed) {
     start(seed, 1, Map.of());
     create(BY_TIME);
     ShareCaller worker = worker();
@@ -112,6 +113,27 @@ class HoldsTest extends HeldTopicRig {
 
     deleteGroup("g");
     nodes.world.runFor(RETENTION_MS);
+    assertThat(removedOffsets()).containsExactly(3L);
+    assertThat(Holds.of(nodes.image(), "t")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void aSqlQueryHoldsItsSourceUntilItsOffsetsAreGone(long seed) {
+    String query = SqlNames.GROUP_PREFIX + "CSAS_COPY_1";
+    start(seed, 1, Map.of("offsets.retention.minutes", "3"));
+    create(BY_TIME);
+    write(3);
+    commit(query, 1);
+    commit("other", 0);
+
+    nodes.world.runFor(5 * RETENTION_MS);
+    assertThat(removedOffsets()).containsExactly(1L);
+
+    if (seed % 2 == 0) {
+      deleteGroup(query);
+    }
+    nodes.world.runFor(seed % 2 == 0 ? RETENTION_MS : 180_000);
     assertThat(removedOffsets()).containsExactly(3L);
     assertThat(Holds.of(nodes.image(), "t")).isEmpty();
   }
@@ -165,7 +187,7 @@ class HoldsTest extends HeldTopicRig {
   }
 
   @Test
-  void aQueueHoldsNoAbortedRecords() {
+  void aImplicitHoldsNoAbortedRecords() {
     start(1, 1, Map.of());
     create(BY_TIME);
     ShareCaller worker = worker();

@@ -216,7 +216,7 @@ public final class GroupCoordinator implements Coordinator {
     shareMembers.revive(graceMs);
     streamsSessions.revive(graceMs);
     shareStates.removeDeletedTopics();
-    held.queuesChanged();
+    held.implicitHoldsChanged();
     int count = context.stored().groupIds().size();
     if (count > 0) {
       LOG.info(

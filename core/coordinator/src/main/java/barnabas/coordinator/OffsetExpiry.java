@@ -1,5 +1,6 @@
 package barnabas.coordinator;
 
+import barnabas.coordinator.hold.HeldOffsets;
 import barnabas.coordinator.membership.CoordinatorContext;
 import barnabas.coordinator.state.ClassicGroup;
 import barnabas.coordinator.state.CommittedOffset;
@@ -106,7 +107,10 @@ final class OffsetExpiry {
     long sinceMs = Math.max(emptySinceMs, context.topics().offsetsKeptSinceMs(nowMs));
     int left = 0;
     for (String topic : offsets.topics()) {
-      boolean stays = read.test(topic) || context.topics().isHeldBy(topic, groupId);
+      // The SQL server renews the offsets of its queries, so only a forgotten query's expire.
+      boolean stays =
+          read.test(topic)
+              || (context.topics().isHeldBy(topic, groupId) && !HeldOffsets.isQuery(groupId));
       for (var each : offsets.partitions(topic).entrySet()) {
         if (context.topics().isDeleted(each.getValue().topicId())
             || (!stays && expiresMs(each.getValue(), sinceMs) <= nowMs)) {

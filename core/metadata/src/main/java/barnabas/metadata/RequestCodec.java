@@ -28,9 +28,9 @@ import barnabas.metadata.command.RegisterWithLogs;
 import barnabas.metadata.command.RemoveExpiredTokens;
 import barnabas.metadata.command.ResignFromIsr;
 import barnabas.metadata.command.ReturnLeaders;
+import barnabas.metadata.command.SetImplicitHolds;
 import barnabas.metadata.command.SetLastGroups;
 import barnabas.metadata.command.SetOwnership;
-import barnabas.metadata.command.SetQueueHolds;
 import barnabas.metadata.command.SetStandbyState;
 import barnabas.metadata.command.SetTokenExpiry;
 import barnabas.metadata.command.SettlePartitions;
@@ -98,7 +98,7 @@ final class RequestCodec {
           ResignFromIsr.InFavourOf.class,
           AlterRemoteLogs.TrimToReplicas.class,
           SetStandbyState.class,
-          SetQueueHolds.class);
+          SetImplicitHolds.class);
 
   private RequestCodec() {}
 

@@ -33,7 +33,7 @@ final class SettingsCache {
     boolean plain =
         !topic.internal()
             && image.configs(ConfigResource.topic(topic.name())).isEmpty()
-            && image.queueHolds().of(topic.id()).isEmpty();
+            && image.implicitHolds().of(topic.id()).isEmpty();
     return kept.computeIfAbsent(
         plain ? PLAIN : topic.name(), _ -> reader.apply(image, topic.name()));
   }

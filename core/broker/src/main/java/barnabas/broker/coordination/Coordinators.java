@@ -58,7 +58,7 @@ public final class Coordinators {
       new EnumMap<>(InternalTopic.class);
   private final MarkerInbox markers;
   private final HoldRevocations revocations;
-  private final QueueHoldWriter queueHolds;
+  private final ImplicitHoldWriter implicitHolds;
   private TransactionLink link;
   private VerificationSender verifications;
 
@@ -93,7 +93,7 @@ public final class Coordinators {
             this::transactionCoordinator,
             other -> all.get(other.number()).transactions());
     revocations = new HoldRevocations(shard);
-    queueHolds = new QueueHoldWriter(shard, controller, groups);
+    implicitHolds = new ImplicitHoldWriter(shard, controller, groups);
     markers = new MarkerInbox(shard);
     LocalTransactionLink local =
         new LocalTransactionLink(shard, transactions, other -> all.get(other.number()).markers);
@@ -200,7 +200,7 @@ public final class Coordinators {
 
   private void changed(ClusterDelta delta) {
     topics.follow(delta);
-    queueHolds.follow(delta);
+    implicitHolds.follow(delta);
     if (!delta.changedPartitions().isEmpty() || !delta.deletedTopics().isEmpty()) {
       transactions
           .here()
@@ -229,8 +229,8 @@ public final class Coordinators {
     }
 
     @Override
-    public void queuesChanged() {
-      queueHolds.compareSoon();
+    public void implicitHoldsChanged() {
+      implicitHolds.compareSoon();
     }
   }
 }

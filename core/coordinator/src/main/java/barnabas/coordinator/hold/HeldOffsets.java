@@ -4,8 +4,10 @@ import barnabas.coordinator.assignment.TopicCatalogue.TopicInfo;
 import barnabas.coordinator.engine.Decision;
 import barnabas.coordinator.membership.CoordinatorContext;
 import barnabas.coordinator.state.ShareGroup;
+import barnabas.metadata.image.PartitionId;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetCommitRequest;
+import barnabas.wire.SqlNames;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,6 +66,10 @@ public final class HeldOffsets {
             .mapToObj(index -> HeldPosition.of(context.stored(), groupId, topic, index))
             .toList();
     released(groupId, topic).add(positions);
+    if (isQuery(groupId) && !implicitTopics(groupId).contains(topicId)) {
+      // Its offsets were deleted, or have expired.
+      link.implicitHoldsChanged();
+    }
     context.submit(_ -> Decision.answer(positions), answer, refused);
   }
 
@@ -72,15 +78,19 @@ public final class HeldOffsets {
       OffsetCommitRequest request, Consumer<A> answer, Function<ErrorCode, A> refused) {
     String groupId = request.groupId();
     List<Scope> scopes = new ArrayList<>(0);
+    boolean beginsHold = false;
     for (OffsetCommitRequest.OffsetCommitRequestTopic each : request.topics()) {
       if (held(groupId, context.topics().named(each.name())) instanceof TopicInfo topic) {
         SortedMap<Integer, Long> offsets = new TreeMap<>();
         each.partitions()
             .forEach(p -> offsets.merge(p.partitionIndex(), p.committedOffset(), Math::min));
         scopes.add(new Scope(topic, offsets));
+      } else {
+        beginsHold |= isQuery(groupId);
       }
     }
-    return scopes.isEmpty() ? answer : delayed(groupId, scopes, answer, refused);
+    Consumer<A> then = beginsHold ? reviewing(answer) : answer;
+    return scopes.isEmpty() ? then : delayed(groupId, scopes, then, refused);
   }
 
   /// The same for a reset or a deletion, which may change any of the group's offsets. To be called
@@ -123,9 +133,42 @@ public final class HeldOffsets {
         failed);
   }
 
-  /// See [HoldLink#queuesChanged].
-  public void queuesChanged() {
-    link.queuesChanged();
+  /// The groups that hold their topics without a config: queues and SQL queries.
+  public List<String> implicitGroups() {
+    return Stream.concat(
+            context.stored().shares().keySet().stream(),
+            context.stored().groupsWithOffsets(SqlNames.GROUP_PREFIX).stream())
+        .toList();
+  }
+
+  /// The topics that a group holds without a config.
+  public List<Uuid> implicitTopics(String groupId) {
+    if (context.stored().share(groupId) instanceof ShareGroup share) {
+      return share.partitions().stream().map(PartitionId::topicId).distinct().toList();
+    }
+    return isQuery(groupId)
+        ? context.stored().offsets(groupId).topics().stream()
+            .flatMap(name -> Stream.ofNullable(context.topics().named(name)))
+            .map(TopicInfo::id)
+            .toList()
+        : List.of();
+  }
+
+  /// See [HoldLink#implicitHoldsChanged].
+  public void implicitHoldsChanged() {
+    link.implicitHoldsChanged();
+  }
+
+  /// Whether a group is that of a SQL query.
+  public static boolean isQuery(String groupId) {
+    return groupId.startsWith(SqlNames.GROUP_PREFIX);
+  }
+
+  private <A> Consumer<A> reviewing(Consumer<A> answer) {
+    return given -> {
+      link.implicitHoldsChanged();
+      answer.accept(given);
+    };
   }
 
   private @Nullable TopicInfo held(String groupId, @Nullable TopicInfo topic) {

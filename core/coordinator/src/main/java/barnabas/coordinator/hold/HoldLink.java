@@ -23,6 +23,6 @@ public interface HoldLink {
       Consumer<Map<Integer, Long>> found,
       Runnable failed);
 
-  /// A share group may have got its first state in a topic, or lost its last.
-  void queuesChanged();
+  /// A queue or a query may have got its first position in a topic, or lost its last.
+  void implicitHoldsChanged();
 }

@@ -121,7 +121,7 @@ public final class ShareStates {
           answer,
           code -> answer.accept(Loaded.refused(code)));
       if (before == null) {
-        held.queuesChanged();
+        held.implicitHoldsChanged();
       }
     }
   }
@@ -188,10 +188,6 @@ public final class ShareStates {
             ? new Described(members.notFound(groupId), new TreeMap<>())
             : new Described(null, new TreeMap<>(group.progress())),
         Described::refused);
-  }
-
-  public List<String> groupIds() {
-    return List.copyOf(context.stored().shares().keySet());
   }
 
   /// The topics in which a group has state.
@@ -327,7 +323,7 @@ public final class ShareStates {
     boolean appended =
         append(groupId, events) && partitions.stream().allMatch(each -> purge(groupId, each));
     if (!events.isEmpty()) {
-      held.queuesChanged();
+      held.implicitHoldsChanged();
     }
     finish(
         appended

@@ -239,6 +239,11 @@ public final class StoredGroups implements Machine<GroupEvent> {
     return offsets.getOrDefault(groupId, NO_OFFSETS);
   }
 
+  /// The groups with committed offsets whose ids have a prefix.
+  public List<String> groupsWithOffsets(String prefix) {
+    return offsets.keySet().stream().filter(id -> id.startsWith(prefix)).toList();
+  }
+
   /// The offsets of open transactions.
   public PendingOffsets pending() {
     return pending;

@@ -55,7 +55,7 @@ public final class FakeTopics implements TopicCatalogue, HoldLink {
   }
 
   @Override
-  public void queuesChanged() {}
+  public void implicitHoldsChanged() {}
 
   public void remove(String name) {
     byName.remove(name);

@@ -72,7 +72,7 @@ public sealed interface Command<A> extends ControllerRequest<A>
           ResignFromIsr.WithLog,
           ReturnLeaders,
           SetLastGroups,
-          SetQueueHolds,
+          SetImplicitHolds,
           SetStandbyState,
           SettlePartitions,
           SkipProducerIds,

@@ -7,8 +7,8 @@ import barnabas.metadata.schema.BrokerRemoved;
 import barnabas.metadata.schema.BrokerStateSet;
 import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
+import barnabas.metadata.schema.ImplicitHoldSet;
 import barnabas.metadata.schema.PartitionSet;
-import barnabas.metadata.schema.QueueHoldSet;
 import barnabas.metadata.schema.RemotePointerSet;
 import barnabas.metadata.schema.TopicCreated;
 import barnabas.metadata.schema.TopicDeleted;
@@ -32,8 +32,8 @@ import java.util.TreeSet;
 /// @param deletedTopics as they were in `before`; no partition of theirs is in `changedPartitions`
 /// @param changedPartitions new ones, and those whose state or remote pointer changed
 /// @param changedConfigs resources whose configs changed, also by a new default of
-///   `min.insync.replicas` or by a change of a topic's [QueueHolds]; deleted topics are not among
-///   them
+///   `min.insync.replicas` or by a change of a topic's [ImplicitHolds]; deleted topics are not
+///   among them
 /// @param changedBrokers those that were registered, fenced, unfenced or removed
 public record ClusterDelta(
     long index,
@@ -175,7 +175,7 @@ public record ClusterDelta(
         brokers.add(set.brokerId());
       } else if (event instanceof RemotePointerSet set) {
         partitions.add(new PartitionId(set.topicId(), set.index()));
-      } else if (event instanceof QueueHoldSet set
+      } else if (event instanceof ImplicitHoldSet set
           && after.topic(set.topicId()) instanceof Topic topic) {
         configs.add(ConfigResource.topic(topic.name()));
       }
@@ -201,7 +201,7 @@ public record ClusterDelta(
       }
       differing(before.configs(), after.configs(), configs);
       for (Topic topic : after.topics().values()) {
-        if (!before.queueHolds().of(topic.id()).equals(after.queueHolds().of(topic.id()))) {
+        if (!before.implicitHolds().of(topic.id()).equals(after.implicitHolds().of(topic.id()))) {
           configs.add(ConfigResource.topic(topic.name()));
         }
       }

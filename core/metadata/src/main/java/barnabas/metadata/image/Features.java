@@ -7,10 +7,10 @@ import barnabas.metadata.schema.BrokerStateSet;
 import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.FeatureSet;
+import barnabas.metadata.schema.ImplicitHoldSet;
 import barnabas.metadata.schema.LastGroupsSet;
 import barnabas.metadata.schema.OwnershipSet;
 import barnabas.metadata.schema.PartitionSet;
-import barnabas.metadata.schema.QueueHoldSet;
 import barnabas.metadata.schema.RemotePointerSet;
 import barnabas.metadata.schema.RemoteTopicDeleted;
 import barnabas.metadata.schema.ScramCredentialSet;
@@ -320,7 +320,7 @@ public final class Features {
         && set.resourceType() == ConfigResource.Kind.CLIENT_METRICS.code()) {
       return TELEMETRY_LEVEL;
     }
-    if (event instanceof QueueHoldSet) {
+    if (event instanceof ImplicitHoldSet) {
       return LEADER_HOLDS_LEVEL;
     }
     if (event instanceof LastGroupsSet) {

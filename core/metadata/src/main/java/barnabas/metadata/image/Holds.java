@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Resolves and validates a topic's *holds*: the groups for which its retention waits (ADR 45). A
-/// queue and the writer of an Iceberg table each have a group too.
+/// queue, a SQL query and the writer of an Iceberg table each have a group too.
 public final class Holds {
   public static final String GROUPS = "retention.holds";
   public static final String OF_TABLE = "retention.hold.table";
@@ -35,12 +35,13 @@ public final class Holds {
     return "_barnabas_tables_" + topic;
   }
 
-  /// The ids of a topic's holds: the groups that it names, its table's writer and its queues.
+  /// The ids of a topic's holds: the groups that it names, its table's writer, its queues and its
+  /// SQL queries.
   public static List<String> of(ClusterImage image, String topic) {
     Map<String, String> own = image.configs(ConfigResource.topic(topic));
     boolean ofTable = isHeldByTable(own);
     Set<String> queues =
-        image.topic(topic) instanceof Topic known ? image.queueHolds().of(known.id()) : Set.of();
+        image.topic(topic) instanceof Topic known ? image.implicitHolds().of(known.id()) : Set.of();
     if ((!ofTable && !own.containsKey(GROUPS) && queues.isEmpty()) || !areInForce(image, topic)) {
       return List.of();
     }
@@ -54,7 +55,7 @@ public final class Holds {
   public static boolean has(ClusterImage image, String topic, String groupId) {
     Map<String, String> own = image.configs(ConfigResource.topic(topic));
     return ((image.topic(topic) instanceof Topic known
-                && image.queueHolds().of(known.id()).contains(groupId))
+                && image.implicitHolds().of(known.id()).contains(groupId))
             || (isHeldByTable(own) && groupId.equals(tableGroup(topic)))
             || (own.containsKey(GROUPS) && named(own).contains(groupId)))
         && areInForce(image, topic);
@@ -71,7 +72,7 @@ public final class Holds {
         image.configs().keySet().stream()
             .filter(each -> each.kind() == ConfigResource.Kind.TOPIC)
             .map(ConfigResource::name),
-        image.queueHolds().byTopic().keySet().stream()
+        image.implicitHolds().byTopic().keySet().stream()
             .map(id -> Objects.requireNonNull(image.topic(id)).name()));
   }
 

@@ -14,11 +14,11 @@ import barnabas.metadata.schema.ClusterCreated;
 import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.FeatureSet;
+import barnabas.metadata.schema.ImplicitHoldSet;
 import barnabas.metadata.schema.LastGroupsSet;
 import barnabas.metadata.schema.OwnershipSet;
 import barnabas.metadata.schema.PartitionSet;
 import barnabas.metadata.schema.ProducerIdsTaken;
-import barnabas.metadata.schema.QueueHoldSet;
 import barnabas.metadata.schema.QuotaSet;
 import barnabas.metadata.schema.RemotePointerSet;
 import barnabas.metadata.schema.RemoteTopicDeleted;
@@ -51,7 +51,7 @@ final class ImageBuilder {
   private Acls acls;
   private Users users;
   private RemoteLogs remoteLogs;
-  private QueueHolds queueHolds;
+  private ImplicitHolds implicitHolds;
   private int partitionCount;
   private final BrokerTally.Draft leaders;
   private final BrokerTally.Draft replicas;
@@ -74,7 +74,7 @@ final class ImageBuilder {
     acls = from.acls();
     users = from.users();
     remoteLogs = from.remoteLogs();
-    queueHolds = from.queueHolds();
+    implicitHolds = from.implicitHolds();
     partitionCount = from.partitionCount();
     leaders = new BrokerTally.Draft(from.leaders());
     replicas = new BrokerTally.Draft(from.replicas());
@@ -97,7 +97,7 @@ final class ImageBuilder {
         acls,
         users,
         remoteLogs,
-        queueHolds,
+        implicitHolds,
         partitionCount,
         leaders.tally(),
         replicas.tally(),
@@ -158,8 +158,8 @@ final class ImageBuilder {
       remoteLogs = remoteLogs.with(deleted);
     } else if (event instanceof OwnershipSet set) {
       remoteLogs = remoteLogs.with(set);
-    } else if (event instanceof QueueHoldSet set) {
-      queueHolds = queueHolds.with(set);
+    } else if (event instanceof ImplicitHoldSet set) {
+      implicitHolds = implicitHolds.with(set);
     } else {
       throw new AssertionError("no handler for the event " + event);
     }
@@ -235,7 +235,7 @@ final class ImageBuilder {
     topicsById = topicsById.minus(topic.id());
     legibleNames = legibleNames.minus(TopicNames.legible(topic.name()));
     configs = configs.minus(ConfigResource.topic(topic.name()));
-    queueHolds = queueHolds.without(topic.id());
+    implicitHolds = implicitHolds.without(topic.id());
     partitionCount -= topic.partitions().size();
     topic.leaders().counts().forEach((leader, count) -> leaders.add(leader, -count));
     topic.partitions().forEach(each -> countReplicas(each.replicas(), -1));

@@ -42,7 +42,7 @@ public record ImageEvents(ClusterImage image, long index) {
         Stream.of(
             lastGroups(),
             configs(),
-            image.queueHolds().events(),
+            image.implicitHolds().events(),
             quotas(),
             image.users().events(),
             image.remoteLogs().otherEvents(),

@@ -9,11 +9,11 @@ import barnabas.metadata.schema.ClusterCreated;
 import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.FeatureSet;
+import barnabas.metadata.schema.ImplicitHoldSet;
 import barnabas.metadata.schema.LastGroupsSet;
 import barnabas.metadata.schema.OwnershipSet;
 import barnabas.metadata.schema.PartitionSet;
 import barnabas.metadata.schema.ProducerIdsTaken;
-import barnabas.metadata.schema.QueueHoldSet;
 import barnabas.metadata.schema.QuotaSet;
 import barnabas.metadata.schema.RemotePointerSet;
 import barnabas.metadata.schema.RemoteTopicDeleted;
@@ -147,7 +147,7 @@ final class UnknownTags {
           visitor.tags(e.purged() ? List.of() : e.unknownTags(), "remote", e.topicId()));
     } else if (event instanceof OwnershipSet e) {
       return e.withUnknownTags(visitor.tags(e.unknownTags(), "ownership", e.store()));
-    } else if (event instanceof QueueHoldSet e) {
+    } else if (event instanceof ImplicitHoldSet e) {
       List<UnknownTag> tags = e.removed() ? List.of() : e.unknownTags();
       return e.withUnknownTags(visitor.tags(tags, "topic", e.topicId(), "queue", e.groupId()));
     }

@@ -3,13 +3,13 @@ package barnabas.broker.coordination;
 import barnabas.broker.shard.ControllerClient;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.GroupCoordinator;
-import barnabas.metadata.command.SetQueueHolds;
-import barnabas.metadata.command.SetQueueHolds.Change;
+import barnabas.metadata.command.SetImplicitHolds;
+import barnabas.metadata.command.SetImplicitHolds.Change;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Features;
+import barnabas.metadata.image.ImplicitHolds;
 import barnabas.metadata.image.PartitionId;
-import barnabas.metadata.image.QueueHolds;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +17,10 @@ import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the metadata's [QueueHolds] equal to the state of the share groups that one loop
-/// coordinates. Owned by that loop.
-final class QueueHoldWriter {
-  private static final Logger LOG = LoggerFactory.getLogger(QueueHoldWriter.class);
+/// Keeps the metadata's [ImplicitHolds] equal to the positions of the queues and queries that one
+/// loop coordinates. Owned by that loop.
+final class ImplicitHoldWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(ImplicitHoldWriter.class);
   private static final int TIMEOUT_MS = 5_000;
   private static final long RETRY_MS = 1_000;
   private static final int CHANGES_MAX = 100;
@@ -32,7 +32,7 @@ final class QueueHoldWriter {
   /// Whether a comparison is scheduled, or its changes are on their way. Another one follows those.
   private boolean busy;
 
-  QueueHoldWriter(
+  ImplicitHoldWriter(
       Shard shard, ControllerClient controller, TopicCoordinators<GroupCoordinator> groups) {
     this.shard = shard;
     this.controller = controller;
@@ -42,7 +42,7 @@ final class QueueHoldWriter {
   /// A former coordinator's change may arrive late, so each change of the list is checked.
   @SuppressWarnings("ReferenceEquality") // An image shares its unchanged parts.
   void follow(ClusterDelta delta) {
-    if (delta.before().queueHolds() != delta.after().queueHolds()
+    if (delta.before().implicitHolds() != delta.after().implicitHolds()
         || delta.before().features() != delta.after().features()) {
       compareSoon();
     }
@@ -61,11 +61,13 @@ final class QueueHoldWriter {
     busy = !changes.isEmpty();
     if (busy) {
       controller.submit(
-          new SetQueueHolds(List.copyOf(changes.subList(0, Math.min(changes.size(), CHANGES_MAX)))),
+          new SetImplicitHolds(
+              List.copyOf(changes.subList(0, Math.min(changes.size(), CHANGES_MAX)))),
           TIMEOUT_MS,
           verdict -> {
             if (verdict.refused()) {
-              LOG.debug("the holds of queues are not stored yet: {}", verdict.message());
+              LOG.debug(
+                  "the holds of queues and queries are not stored yet: {}", verdict.message());
             }
             shard.loop().after(verdict.refused() ? RETRY_MS : 0, this::compare);
           });
@@ -77,16 +79,17 @@ final class QueueHoldWriter {
     List<Change> changes = new ArrayList<>();
     for (int partition : groups.loadedHere()) {
       GroupCoordinator coordinator = Objects.requireNonNull(groups.loaded(partition));
-      for (String groupId : coordinator.shareStates().groupIds()) {
-        for (Uuid topicId : coordinator.shareStates().topics(groupId)) {
-          if (image.topic(topicId) != null && !image.queueHolds().of(topicId).contains(groupId)) {
+      for (String groupId : coordinator.heldOffsets().implicitGroups()) {
+        for (Uuid topicId : coordinator.heldOffsets().implicitTopics(groupId)) {
+          if (image.topic(topicId) != null
+              && !image.implicitHolds().of(topicId).contains(groupId)) {
             changes.add(new Change(topicId, groupId, true));
           }
         }
       }
     }
     image
-        .queueHolds()
+        .implicitHolds()
         .byTopic()
         .forEach(
             (topicId, groupIds) ->
@@ -99,6 +102,6 @@ final class QueueHoldWriter {
   private boolean hasLeft(String groupId, Uuid topicId) {
     return groups.partitionOf(groupId) instanceof PartitionId id
         && groups.loaded(id.index()) instanceof GroupCoordinator coordinator
-        && !coordinator.shareStates().topics(groupId).contains(topicId);
+        && !coordinator.heldOffsets().implicitTopics(groupId).contains(topicId);
   }
 }
