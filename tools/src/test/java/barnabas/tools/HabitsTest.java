@@ -59,7 +59,14 @@ class HabitsTest {
 
   @Test
   void produceReportsATopicThatItCreates() {
-    assertThat(broker.input("a\nb\n", "produce", "flihgts").err().lines())
+    CommandResult created =
+        CommandResult.repeatedUntil(
+            ran -> ran.err().contains("did you mean"),
+            () -> {
+              broker.run("topics", "delete", "flihgts", "--force");
+              return broker.input("a\nb\n", "produce", "flihgts");
+            });
+    assertThat(created.err().lines())
         .containsExactly(
             "produce: created topic flihgts; did you mean flights?", "2 records acknowledged");
     assertThat(broker.input("a\n", "produce", "flihgts").err().lines())

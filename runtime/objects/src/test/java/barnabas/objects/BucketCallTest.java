@@ -15,6 +15,15 @@ import org.junit.jupiter.api.Test;
 class BucketCallTest {
   @Test
   void aTimeoutInterruptsOnlyTheOperationWhichThenCannotReachTheBuffer() throws Exception {
+    // A timeout may pass before the operation has begun.
+    int timeoutMs = 200;
+    while (!isInterruptedAfter(timeoutMs)) {
+      timeoutMs *= 2;
+      assertThat(timeoutMs).isLessThan(120_000);
+    }
+  }
+
+  private boolean isInterruptedAfter(int timeoutMs) throws Exception {
     var call = new BucketCall();
     ByteBuffer buffer = ByteBuffer.allocate(8);
     Bucket.Target target = call.share(() -> {}, buffer::put);
@@ -30,12 +39,16 @@ class BucketCallTest {
           }
         };
 
-    assertThatThrownBy(() -> call.run("a", 2_000, getClass().getClassLoader(), hang))
-        .hasMessage("a: no answer for 2000 ms");
+    assertThatThrownBy(() -> call.run("a", timeoutMs, getClass().getClassLoader(), hang))
+        .hasMessage("a: no answer for " + timeoutMs + " ms");
+    if (!stream.isDone()) {
+      return false;
+    }
 
     assertThat(closed.await(1, TimeUnit.MINUTES)).isTrue();
     stream.join().write(1);
     assertThatThrownBy(stream.join()::flush).hasMessage("the call has ended");
     assertThat(buffer.position()).isZero();
+    return true;
   }
 }
