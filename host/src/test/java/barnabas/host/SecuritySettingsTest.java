@@ -159,6 +159,25 @@ class SecuritySettingsTest {
     assertThat(merged("--override=ssl.key.password=${env:A}").warnings()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "log.dirs=/a, /tmp/kraft-logs",
+        "log.dir=/var/tmp",
+        "remote.log.storage.url=file:///tmp/store",
+        "iceberg.warehouse=/tmp/lake"
+      })
+  void aServiceWithAPrivateTmpKeepsNoDataThere(String setting) throws StartRefused {
+    var service = Map.of("BARNABAS_PRIVATE_TMP", "true");
+    CommandLine temporary = CommandLine.parse(List.of("--override", setting));
+    CommandLine lasting = CommandLine.parse(List.of("--override", setting.replace("tmp", "tmpl")));
+
+    assertThatThrownBy(() -> GivenSettings.merged(temporary, service, CATALOGUE))
+        .hasMessageContaining("when the service stops");
+    assertThat(GivenSettings.merged(lasting, service, CATALOGUE).warnings()).isEmpty();
+    assertThat(GivenSettings.merged(temporary, Map.of(), CATALOGUE).warnings()).isEmpty();
+  }
+
   private static GivenSettings merged(String... arguments) throws StartRefused {
     return GivenSettings.merged(CommandLine.parse(List.of(arguments)), Map.of(), CATALOGUE);
   }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The unvalidated settings, merged from a properties file, environment variables (as in Kafka's
@@ -22,6 +23,11 @@ public record GivenSettings(SortedMap<String, Setting> settings, List<String> wa
 
   /// Variables that look like settings but begin with the name of this broker.
   private static final String OWN_PREFIX = "BARNABAS_";
+
+  /// The Debian package's service sets this variable.
+  private static final String PRIVATE_TMP = "BARNABAS_PRIVATE_TMP";
+
+  private static final Pattern IN_TMP = Pattern.compile("(^|,|^file:/*)\\s*/(var/)?tmp(/|,|$)");
 
   public GivenSettings {
     settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
@@ -70,6 +76,9 @@ public record GivenSettings(SortedMap<String, Setting> settings, List<String> wa
         warnings.add("--override: " + PropertiesText.IGNORED);
       }
     }
+    if (environment.containsKey(PRIVATE_TMP)) {
+      refuseTemporaryData(settings);
+    }
     return new GivenSettings(settings, warnings);
   }
 
@@ -98,6 +107,19 @@ public record GivenSettings(SortedMap<String, Setting> settings, List<String> wa
     String key = EnvironmentNames.key(ofKafka);
     if (key != null && catalogue.broker(key) != null) {
       warnings.add(variable + " is not a setting; the variable for " + key + " is " + ofKafka);
+    }
+  }
+
+  /// Kafka's own server.properties keeps its data in `/tmp`.
+  private static void refuseTemporaryData(Map<String, Setting> settings) throws StartRefused {
+    for (String key :
+        List.of("log.dirs", "log.dir", "remote.log.storage.url", "iceberg.warehouse")) {
+      if (settings.get(key) instanceof Setting setting && IN_TMP.matcher(setting.value()).find()) {
+        throw new StartRefused(
+            setting.about(
+                key
+                    + " is in a private /tmp, which systemd deletes when the service stops; use a folder in /var/lib"));
+      }
     }
   }
 
