@@ -315,7 +315,10 @@ public final class Followers implements FollowerView, StreamAcceptor {
     Invariant.check(!commits.isStopped(), "a stopped leader must not serve a follower", log.id());
     Poll.Open position = stream.position();
     follower.opened(position.stream());
-    follower.noteDeleted(position.startOffset());
+    if (position.startOffset() > log.startOffset()) {
+      // Beyond the match, it has deleted other records than this log has.
+      follower.noteDeleted(Math.min(position.startOffset(), comparison().match(position).offset()));
+    }
     replica.requestHealthCheck();
     Delivery.Correction correction = correction(follower, position);
     if (correction != null) {
