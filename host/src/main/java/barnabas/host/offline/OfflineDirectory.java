@@ -1,6 +1,7 @@
 package barnabas.host.offline;
 
 import barnabas.host.disk.HostDisk;
+import barnabas.host.linux.NativeFileOptimizations;
 import barnabas.sockets.HostLoop;
 import barnabas.world.Disk;
 import barnabas.world.Meter;
@@ -26,7 +27,7 @@ public final class OfflineDirectory {
         HostLoop.selecting(
             "offline", Meter.NONE, (_, cause) -> result.completeExceptionally(cause));
     try {
-      HostDisk disk = HostDisk.open(directory, loop);
+      HostDisk disk = HostDisk.open(directory, loop, new NativeFileOptimizations());
       try {
         Outcome<T> outcome = Outcome.of(result::complete, result::completeExceptionally);
         loop.post(() -> disk.run(loop, 0, task, outcome));
