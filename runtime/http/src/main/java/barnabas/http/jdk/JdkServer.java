@@ -5,6 +5,7 @@ import barnabas.security.tls.TlsContext;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
@@ -60,18 +61,7 @@ public final class JdkServer {
       return HttpServer.create(address, BACKLOG);
     }
     HttpsServer server = HttpsServer.create(address, BACKLOG);
-    TlsContext context = tls;
-    server.setHttpsConfigurator(
-        new HttpsConfigurator(tls.sslContext()) {
-          @Override
-          public void configure(HttpsParameters parameters) {
-            SSLParameters own = context.serverParameters();
-            if (certificateAtLogin && own.getNeedClientAuth()) {
-              own.setWantClientAuth(true);
-            }
-            parameters.setSSLParameters(own);
-          }
-        });
+    server.setHttpsConfigurator(new Secured(tls, certificateAtLogin));
     return server;
   }
 
@@ -95,6 +85,11 @@ public final class JdkServer {
   /// is cut short. The server drops the connection of a handler that throws.
   private static void handle(Endpoint<JdkExchange> endpoint, HttpExchange exchange)
       throws IOException {
+    if (exchange instanceof HttpsExchange secure
+        && exchange.getHttpContext().getServer() instanceof HttpsServer server
+        && server.getHttpsConfigurator() instanceof Secured secured) {
+      secured.tls.requireTrust(secure.getSSLSession());
+    }
     try {
       endpoint.handle(new JdkExchange(exchange));
     } catch (InterruptedException e) {
@@ -109,6 +104,26 @@ public final class JdkServer {
       exchange.run();
     } catch (StackOverflowError _) {
       LOG.debug("TLS handshake is nested too deeply; the connection will time out");
+    }
+  }
+
+  private static final class Secured extends HttpsConfigurator {
+    private final TlsContext tls;
+    private final boolean certificateAtLogin;
+
+    Secured(TlsContext tls, boolean certificateAtLogin) {
+      super(tls.sslContext());
+      this.tls = tls;
+      this.certificateAtLogin = certificateAtLogin;
+    }
+
+    @Override
+    public void configure(HttpsParameters parameters) {
+      SSLParameters own = tls.serverParameters();
+      if (certificateAtLogin && own.getNeedClientAuth()) {
+        own.setWantClientAuth(true);
+      }
+      parameters.setSSLParameters(own);
     }
   }
 }

@@ -13,11 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
+import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.http2.server.HTTP2CServerConnectionFactory;
 import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -96,9 +99,23 @@ public record JettyServer(Server server, int port) implements AutoCloseable {
       Http2.addTo(protocols, http, tls != null);
     }
     if (tls != null) {
+      http.addCustomizer((request, _) -> trusted(request, tls));
       protocols.addFirst(secure(tls, protocols.getFirst().getProtocol()));
     }
     return protocols.toArray(ConnectionFactory[]::new);
+  }
+
+  private static Request trusted(Request request, TlsContext tls) {
+    EndPoint socket = request.getConnectionMetaData().getConnection().getEndPoint();
+    try {
+      if (socket.getSslSessionData() instanceof EndPoint.SslSessionData data) {
+        tls.requireTrust(data.sslSession());
+      }
+      return request;
+    } catch (SSLException e) {
+      socket.close(e);
+      throw new HttpException.RuntimeException(HttpStatus.FORBIDDEN_403, e.getMessage());
+    }
   }
 
   private static ConnectionFactory secure(TlsContext tls, String nextProtocol) {

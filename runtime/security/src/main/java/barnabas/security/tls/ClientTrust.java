@@ -7,13 +7,13 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
 /// Ends a connection once its listener no longer trusts the authority of the client's certificate.
-/// Owned by the connection's loop.
+/// Thread-safe.
 final class ClientTrust {
   private final TlsContext context;
   private final SSLSession session;
 
   /// The authorities with which the certificate was last found trusted.
-  private List<X509Certificate> checked;
+  private volatile List<X509Certificate> checked;
 
   ClientTrust(TlsContext context, SSLSession session, List<X509Certificate> checked) {
     this.context = context;
@@ -26,7 +26,10 @@ final class ClientTrust {
   void check() throws SSLException {
     List<X509Certificate> authorities = context.authorities();
     if (authorities != checked) {
-      if (!authorities.containsAll(checked) && !isIssuedByAny(authorities)) {
+      // An empty list stands for the JDK's authorities.
+      boolean hasShrunk =
+          checked.isEmpty() ? !authorities.isEmpty() : !authorities.containsAll(checked);
+      if (hasShrunk && !isIssuedByAny(authorities)) {
         throw new SSLException("the authority of the client's certificate is no longer trusted");
       }
       checked = authorities;

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -160,6 +163,27 @@ public final class TlsContext {
   /// For the JDK's HTTP server and client. It follows the files too.
   public SSLContext sslContext() {
     return new DelegatingSslContext(() -> refreshed().context());
+  }
+
+  /// For a server that uses [#sslContext], before it serves a request or sends data. Blocks.
+  ///
+  /// @throws SSLException if the client's certificate has expired, or its authority has left the
+  ///   trust store since the first call for this session
+  public void requireTrust(SSLSession session) throws SSLException {
+    X509Certificate peer;
+    try {
+      peer = (X509Certificate) session.getPeerCertificates()[0];
+    } catch (SSLPeerUnverifiedException _) {
+      return;
+    }
+    List<X509Certificate> authorities = refreshed().authorities();
+    if (Validity.end(peer).isBefore(clock.instant())) {
+      throw new SSLException("the client's certificate has expired");
+    } else if (session.getValue(ClientTrust.class.getName()) instanceof ClientTrust trust) {
+      trust.check();
+    } else {
+      session.putValue(ClientTrust.class.getName(), new ClientTrust(this, session, authorities));
+    }
   }
 
   /// For the files' current contents, so ask for each connection. It is the same object until they

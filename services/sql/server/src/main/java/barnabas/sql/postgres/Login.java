@@ -43,7 +43,7 @@ sealed interface Login {
         if (tls == null) {
           wire.replies().letter('N');
         } else {
-          wire.secure(tls.sslContext(), tls.serverParameters());
+          wire.secure(tls);
         }
       } else if (code >>> 16 != VERSION >>> 16) {
         throw new PostgresError(

@@ -2,6 +2,7 @@ package barnabas.sql.postgres;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.security.tls.TlsContext;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -10,9 +11,8 @@ import java.net.SocketTimeoutException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 
 /// A connection's socket, and the framing of incoming messages. Owned by the connection's thread.
 final class PostgresConnection implements AutoCloseable {
@@ -23,6 +23,7 @@ final class PostgresConnection implements AutoCloseable {
 
   private Socket socket;
   private Replies replies;
+  private @Nullable TlsContext tls;
 
   PostgresConnection(Socket socket) throws IOException {
     socket.setTcpNoDelay(true);
@@ -48,23 +49,26 @@ final class PostgresConnection implements AutoCloseable {
   }
 
   void flush() throws IOException {
+    requireTrust();
     replies.flush();
   }
 
   /// Agrees to an SSLRequest.
-  void secure(SSLContext context, SSLParameters parameters) throws IOException {
+  void secure(TlsContext context) throws IOException {
     // Else these bytes would count as if they had been encrypted: CVE-2021-23214.
     if (in.hasRemaining()) {
       throw new PostgresError(
           PostgresError.PROTOCOL, "Unencrypted data was received after the request for TLS.");
     }
     replies.letter('S');
-    var secured = (SSLSocket) context.getSocketFactory().createSocket(socket, null, true);
-    secured.setSSLParameters(parameters);
+    var secured =
+        (SSLSocket) context.sslContext().getSocketFactory().createSocket(socket, null, true);
+    secured.setSSLParameters(context.serverParameters());
     secured.setHandshakeApplicationProtocolSelector(
         (_, offered) -> offered.contains("postgresql") ? "postgresql" : "");
     secured.startHandshake();
     socket = secured;
+    tls = context;
     replies = replies(secured);
   }
 
@@ -127,7 +131,14 @@ final class PostgresConnection implements AutoCloseable {
     if (count < 0) {
       throw new EOFException("the client has disconnected");
     }
+    requireTrust();
     in.limit(in.limit() + count);
+  }
+
+  private void requireTrust() throws IOException {
+    if (tls != null && socket instanceof SSLSocket secured) {
+      tls.requireTrust(secured.getSession());
+    }
   }
 
   /// The fields of a message. Reading beyond them throws a [BufferUnderflowException].
