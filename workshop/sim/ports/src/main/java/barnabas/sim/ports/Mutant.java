@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Reloads modules with one method that does nothing, or returns false or its argument.
+/// Reloads modules with one method that does nothing, or returns false, its argument, null or 0.
 public final class Mutant extends ClassLoader {
   private final String type;
   private final String method;
@@ -105,18 +105,22 @@ public final class Mutant extends ClassLoader {
                     each.methodName(),
                     each.methodType(),
                     each.flags().flagsMask(),
-                    code -> doNothing(code, result));
+                    code -> doNothing(code, result, each.methodTypeSymbol().parameterCount()));
               } else {
                 builder.with(element);
               }
             });
   }
 
-  private static void doNothing(CodeBuilder code, TypeKind result) {
+  private static void doNothing(CodeBuilder code, TypeKind result, int parameters) {
     if (result == TypeKind.VOID) {
       code.return_();
     } else if (result == TypeKind.BOOLEAN) {
       code.iconst_0().ireturn();
+    } else if (parameters == 0 && result == TypeKind.REFERENCE) {
+      code.aconst_null().areturn();
+    } else if (parameters == 0 && result == TypeKind.LONG) {
+      code.lconst_0().lreturn();
     } else {
       code.loadLocal(result, code.parameterSlot(0)).return_(result);
     }
