@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.iceberg.StructLike;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The file and the position of each key's row, in RocksDB. It is a cache for one snapshot, and is
-/// rebuilt from the table for any other. Owned by its table's writer.
+/// rebuilt from the table for any other. While the table is behind its topic, the index also has
+/// the deleted keys, which are rebuilt from the topic. Owned by its table's writer.
 public final class KeyIndex implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KeyIndex.class);
   private static final int KEY_BYTES_MAX = 48;
@@ -52,6 +54,12 @@ public final class KeyIndex implements AutoCloseable {
   /// The key of the snapshot. Without a write-ahead log, a crash loses only the newest writes. So
   /// it is deleted before changes, and written after them.
   private static final byte[] SNAPSHOT = {};
+
+  /// Present while the index has all keys that were deleted since the table was at its topic's end.
+  /// Their entries begin with this byte too.
+  private static final byte[] DELETIONS = {2};
+
+  private static final byte[] AFTER_DELETIONS = {3};
 
   private static @Nullable Shared shared;
 
@@ -161,6 +169,47 @@ public final class KeyIndex implements AutoCloseable {
         });
   }
 
+  /// The place of a key's row, or else of its deletion; null if it has neither.
+  @Nullable Place newest(ByteBuffer key, boolean hasDeletions) {
+    return use(open -> {
+          byte[] value = open.get(key.array());
+          if (value == null && hasDeletions) {
+            value = open.get(deletionOf(key).array());
+          }
+          return Optional.ofNullable(value).map(Place::of);
+        })
+        .orElse(null);
+  }
+
+  /// Takes effect at once. A row of the key outdates the deletion.
+  void putDeletion(ByteBuffer key, Place place) {
+    use(
+        open -> {
+          open.put(shared(folder).writing, deletionOf(key).array(), place.bytes());
+          return true;
+        });
+  }
+
+  boolean hasAllDeletions() {
+    return use(open -> open.get(DELETIONS) != null);
+  }
+
+  void noteAllDeletions() {
+    use(
+        open -> {
+          open.put(shared(folder).writing, DELETIONS, new byte[0]);
+          return true;
+        });
+  }
+
+  void removeDeletions() {
+    use(
+        open -> {
+          open.deleteRange(shared(folder).writing, DELETIONS, AFTER_DELETIONS);
+          return true;
+        });
+  }
+
   /// Visits all entries in the order of their keys' unsigned bytes.
   void forEach(BiConsumer<byte[], Place> visitor) {
     writeChanges();
@@ -255,6 +304,10 @@ public final class KeyIndex implements AutoCloseable {
     batch.clear();
   }
 
+  private static ByteBuffer deletionOf(ByteBuffer key) {
+    return ByteBuffer.allocate(1 + key.remaining()).put(DELETIONS).put(key.duplicate()).flip();
+  }
+
   private static void requireOnePartition(Place one, @Nullable Place other) {
     if (other != null && one.partition != other.partition) {
       throw new ToolFailure(
@@ -284,7 +337,7 @@ public final class KeyIndex implements AutoCloseable {
 
   /// The first word stands for the layout of the entries.
   private static byte[] version(PinnedTable table) {
-    return ("2 " + table.table().uuid() + " " + table.snapshotId()).getBytes(UTF_8);
+    return ("3 " + table.table().uuid() + " " + table.snapshotId()).getBytes(UTF_8);
   }
 
   /// @param folder takes the native library, unless that is on `java.library.path`

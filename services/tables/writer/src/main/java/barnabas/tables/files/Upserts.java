@@ -44,6 +44,11 @@ public final class Upserts {
   private final Runnable onUnknownOrder;
   private long heapBytes;
 
+  /// Takes a record that has deleted its key's row, unless the key has a row now.
+  public interface Deletion {
+    void add(int partition, long micros, ByteBuffer key);
+  }
+
   /// A key's newest record.
   private static final class Newest implements RowFiles.Placement {
     private KeyIndex.Place place;
@@ -97,6 +102,28 @@ public final class Upserts {
     return heapBytes > HEAP_BYTES_MAX;
   }
 
+  /// Gives the index the keys that the table has deleted since it was at its topic's end, unless
+  /// the index has them. No row tells of these keys.
+  ///
+  /// @param replay reads those records again
+  public void recallDeletions(Consumer<Deletion> replay) {
+    index.follow(table);
+    if (!index.hasAllDeletions()) {
+      replay.accept(
+          (partition, micros, key) -> {
+            ByteBuffer indexed = KeyIndex.keyOf(key);
+            KeyIndex.Place known = index.newest(indexed, true);
+            if (known == null
+                || (!known.hasRow()
+                    && (known.partition() == partition
+                        || isNewer(partition, micros, known.partition(), known.micros())))) {
+              index.putDeletion(indexed, new KeyIndex.Place(0, -1, partition, micros));
+            }
+          });
+      index.noteAllDeletions();
+    }
+  }
+
   /// Changes the index only after the commit, so that a failure costs no rebuild.
   ///
   /// @param isAtEnd false if an older record of a deleted key may still follow, so that the index
@@ -111,17 +138,18 @@ public final class Upserts {
             deleted.computeIfAbsent(place.fileId(), _ -> IntStream.builder()).add(place.position());
           }
         };
-    index.find(
-        keys,
-        (key, stored) -> {
-          Newest next = requireNonNull(newest.get(key));
-          if (replaces(next.place, stored, followsEnd)) {
-            delete.accept(stored);
-          } else {
-            delete.accept(next.place);
-            next.place = stored;
-          }
-        });
+    boolean hadDeletions = index.hasAllDeletions();
+    for (ByteBuffer key : keys) {
+      if (index.newest(key, hadDeletions) instanceof KeyIndex.Place stored) {
+        Newest next = requireNonNull(newest.get(key));
+        if (replaces(next.place, stored, followsEnd)) {
+          delete.accept(stored);
+        } else {
+          delete.accept(next.place);
+          next.place = stored;
+        }
+      }
+    }
     replaced.forEach(each -> delete.accept(each.place));
     Predicate<StoredFile> touched = file -> deleted.containsKey(file.id());
     List<StoredFile> files = deleted.isEmpty() ? new ArrayList<>() : table.files(touched);
@@ -146,10 +174,22 @@ public final class Upserts {
               file -> delete(file, requireNonNull(deleted.get(file.id())).build(), delta));
           return delta;
         });
+    updateIndex(keys, hadDeletions, isAtEnd);
+  }
+
+  private void updateIndex(List<ByteBuffer> keys, boolean hadDeletions, boolean isAtEnd) {
     index.beginChanges();
     for (ByteBuffer key : keys) {
       KeyIndex.Place place = requireNonNull(newest.get(key)).place;
-      index.put(key, place.hasRow() || !isAtEnd ? place : null);
+      index.put(key, place.hasRow() ? place : null);
+      if (!place.hasRow() && !isAtEnd) {
+        index.putDeletion(key, place);
+      }
+    }
+    if (!isAtEnd) {
+      index.noteAllDeletions();
+    } else if (hadDeletions) {
+      index.removeDeletions();
     }
     index.endChanges(table);
   }

@@ -27,6 +27,8 @@ import java.util.stream.Stream;
 /// @param formerIds the topic's config `import.former.ids`
 /// @param rewound whether the table has rows of records that a restore or an unclean election has
 ///   taken from its topic
+/// @param behindSince the offsets from which on a table with keys has read without reaching the
+///   topic's end; empty if this commit has reached it
 record Position(
     int format,
     String topicId,
@@ -36,7 +38,8 @@ record Position(
     Map<String, Long> errorFiles,
     List<Long> compacted,
     String formerIds,
-    boolean rewound) {
+    boolean rewound,
+    List<Long> behindSince) {
   static final int FORMAT = 1;
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
@@ -44,6 +47,7 @@ record Position(
   Position {
     compacted = requireNonNullElse(compacted, List.of());
     formerIds = requireNonNullElse(formerIds, "");
+    behindSince = requireNonNullElse(behindSince, List.of());
   }
 
   /// @param text empty for a new table
@@ -58,7 +62,8 @@ record Position(
           Map.of(),
           List.of(),
           "",
-          false);
+          false,
+          List.of());
     }
     try {
       if (JSON.readTree(text).path("format").asInt() > FORMAT) {
@@ -112,12 +117,35 @@ record Position(
       }
     }
     return new Position(
-        format, topicId, lower, known, completeMs, Map.of(), harmless, formerIds, rewound);
+        format,
+        topicId,
+        lower,
+        known,
+        completeMs,
+        Map.of(),
+        harmless,
+        formerIds,
+        rewound,
+        behindSince);
+  }
+
+  Position withBehindSince(List<Long> since) {
+    return new Position(
+        format,
+        topicId,
+        offsets,
+        epochs,
+        completeMs,
+        errorFiles,
+        compacted,
+        formerIds,
+        rewound,
+        since);
   }
 
   private boolean isComplete() {
     return Stream.of(topicId, offsets, epochs, errorFiles).allMatch(Objects::nonNull)
-        && Stream.of(offsets, epochs, compacted, errorFiles.values())
+        && Stream.of(offsets, epochs, compacted, behindSince, errorFiles.values())
             .flatMap(Collection::stream)
             .allMatch(Objects::nonNull)
         && offsets.size() == epochs.size();

@@ -309,6 +309,15 @@ final class TableWriter implements AutoCloseable {
     var mapper = new RowMapper(layout.mode(), layout.decodes(), reader, keys, losses);
     Upserts upserts =
         hasKeys ? new Upserts(table, index, wasAtEnd, () -> requireKnownOrder(losses)) : null;
+    if (upserts != null && !from.behindSince().isEmpty()) {
+      var keysOnly =
+          new RowMapper(
+              layout.mode(), layout.mode() == Layout.Mode.CHANGES, reader, keys, Losses.ignored());
+      upserts.recallDeletions(
+          target ->
+              new ReadKeys(begin, keysOnly, target)
+                  .readSince(from.behindSince(), upTo(begin, config, bounds)));
+    }
     KeySchemaIds keyIds =
         layout.mode() == Layout.Mode.UPSERT ? new KeySchemaIds(table, reader, losses) : null;
     try (var sink = new RowSink(table, errors, upserts, config, mapper, losses, keyIds)) {
@@ -318,7 +327,7 @@ final class TableWriter implements AutoCloseable {
               : new KeptRows(
                   table, begin, Reading.mappers(context, config, table, layout, keys), sink);
       read.readInto(target, turns(1));
-      commit(read, from, isForeign, sink, errors);
+      commit(read, from, hasKeys ? behindSince(from, begin) : List.of(), isForeign, sink, errors);
       errors.follow(table);
     }
     return read;
@@ -326,12 +335,21 @@ final class TableWriter implements AutoCloseable {
 
   /// Commits what was read, unless the position tells nothing new.
   private void commit(
-      TopicReader read, Position from, boolean isForeign, RowSink sink, ErrorTable errors) {
+      TopicReader read,
+      Position from,
+      List<Long> behindSince,
+      boolean isForeign,
+      RowSink sink,
+      ErrorTable errors) {
     Position next = read.position(read.isAtEnd() ? roundMs : from.completeMs(), errors.flush());
     if (isForeign || !next.repeats(from)) {
-      sink.commit(next, read.isAtEnd());
+      sink.commit(read.isAtEnd() ? next : next.withBehindSince(behindSince), read.isAtEnd());
     }
     reports.noteWarning(sink.warning());
+  }
+
+  private static List<Long> behindSince(Position from, Position begin) {
+    return from.behindSince().isEmpty() ? begin.offsets() : from.behindSince();
   }
 
   private TopicReader beginReading(

@@ -169,7 +169,8 @@ final class TopicReader {
         errorFiles,
         Arrays.stream(compacted).boxed().toList(),
         config.formerIds(),
-        rewound);
+        rewound,
+        List.of());
   }
 
   /// Continues in another topic with the same name, as far as both have the same records: one is a

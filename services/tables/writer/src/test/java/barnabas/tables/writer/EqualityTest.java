@@ -384,18 +384,40 @@ class EqualityTest {
     assertThat(topic.write().rows()).containsExactly("b", "c");
   }
 
+  /// Three changes of the schema end the first round before the topic's end.
   @Test
-  void aDeletionIsComparedWithLaterCommitsWhileTheTableCatchesUp() {
+  void aDeletedKeyDoesNotReturnWhenTheIndexIsLostDuringALoad() {
+    var topic = rig.topic("iceberg.mode=upsert");
+    send(topic, 1, 9, "deleted", null);
+    send(topic, 1, 9, "written again", null);
+    for (String type : List.of("'long' 1", "'string' 'b'", "'boolean' true", "'long' 2")) {
+      byte[] value = avro(topic, type.split(" ")[0], type.split(" ")[1]);
+      rig.producer.send(topic.record(1, 9, "other", value)).join();
+    }
+    assertThat(topic.writer.run(topic.config())).isZero();
+    byte[] value = avro(topic, "'long'", "3");
+    rig.producer.send(topic.record(0, 5, "deleted", value)).join();
+    rig.producer.send(topic.record(0, 10, "written again", value)).join();
+
+    topic.writer.retire(false);
+
+    assertThat(TableRig.read(topic.write().table()))
+        .extracting(row -> TableRig.shown(TableRig.kafka(row, "key")))
+        .containsExactlyInAnyOrder("other", "written again");
+  }
+
+  @Test
+  void aDeletionIsComparedWithLaterCommitsOnlyWhileTheTableCatchesUp() {
     var topic = rig.topic("iceberg.mode=upsert");
     topic.send("other", "a");
     var table = topic.write().table();
     var tieCount = new AtomicInteger();
 
     try (var index = new KeyIndex(folder.resolve("index"))) {
-      for (int partition : List.of(1, 0)) {
+      for (int partition : List.of(2, 1, 0)) {
         var upserts = new Upserts(table, index, false, tieCount::incrementAndGet);
         var _ = upserts.replace(partition, 5, UTF_8.encode("k"));
-        upserts.commit(table.position(), List.of(), false);
+        upserts.commit(table.position(), List.of(), partition == 1);
       }
     }
 

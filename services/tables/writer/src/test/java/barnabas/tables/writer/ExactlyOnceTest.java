@@ -362,7 +362,8 @@ class ExactlyOnceTest {
                   Map.of(),
                   List.of(),
                   "",
-                  false)
+                  false,
+                  List.of())
               .text(),
           List.of());
 

@@ -59,6 +59,7 @@ class TableMutants {
     "writer.ChangeKeys, wasColumn, aKeyThatChangesItsTypeOrItsColumnBlocksTheTable",
     "writer.TableWriter, requireKnownOrder, aKeyWhoseRecordsHaveNoKnownOrderBlocksTheTable",
     "files.Upserts, isNewer, aKeyWhoseRecordsHaveNoKnownOrderBlocksTheTable",
+    "files.Upserts, recallDeletions, aDeletedKeyDoesNotReturnWhenTheIndexIsLostDuringALoad",
     "writer.FirstLoad, begin, aFirstLoadGoesOnWhileOldTombstonesArePurged",
     "writer.FirstLoad, end, purgedTombstonesBlockATableThatHasCaughtUp",
     "writer.FirstLoad, observe, aFirstLoadIsBlockedIfTheTombstonesRetentionWasEverShorter",
