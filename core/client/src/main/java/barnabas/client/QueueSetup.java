@@ -24,14 +24,6 @@ public record QueueSetup(Admin admin) {
   /// [DeadLetterHeaders#TOPIC_SUFFIX].
   private static final short SUFFIX_LEVEL = 8;
 
-  /// The configs that keep a topic's records, in the order in which they are tried.
-  private static final List<Map<String, String>> RETENTIONS =
-      List.of(
-          Map.of("retention.ms", "-1", "retention.bytes", "-1"),
-          Map.of("retention.ms", "-1"),
-          Map.of("retention.bytes", "-1"),
-          Map.of());
-
   private static final byte SET_FOR_GROUP = 8;
 
   /// Leaves room for the suffixes of the dead-letter topic and of its notes.
@@ -57,7 +49,7 @@ public record QueueSetup(Admin admin) {
               if (code == ErrorCode.GROUP_AUTHORIZATION_FAILED) {
                 outcome.failed(
                     code,
-                    "the first worker of the queue %s needs READ and DESCRIBE_CONFIGS on that group, to check that the queue loses no record; or create the queue with 'barnabas queues reset %1$s --topic TOPIC --to-earliest --execute'"
+                    "the first worker of the queue %s needs READ and DESCRIBE_CONFIGS on that group, which 'barnabas acls add --role consumer' grants, to check that the queue loses no record; or create the queue with 'barnabas queues reset %1$s --topic TOPIC --to-earliest --execute'"
                         .formatted(group));
               } else {
                 outcome.failed(code, message);
@@ -155,53 +147,8 @@ public record QueueSetup(Admin admin) {
                   && found.error() == ErrorCode.NONE) {
                 enable(topic, named);
               } else {
-                createRetaining(
-                    topic,
-                    (short) -1,
-                    Map.of(
-                        ENABLE,
-                        "true",
-                        "cleanup.policy",
-                        "delete",
-                        "max.message.bytes",
-                        "" + DeadLetterHeaders.BATCH_BYTES_MAX),
-                    named);
-              }
-            }));
-  }
-
-  /// Creates a topic of one partition without limits on its retention, except for those that a
-  /// topic rule demands.
-  ///
-  /// @param outcome false if the topic exists
-  public void createRetaining(
-      String topic, short replicas, Map<String, String> configs, Reply<Boolean> outcome) {
-    create(topic, replicas, configs, 0, outcome);
-  }
-
-  private void create(
-      String topic,
-      short replicas,
-      Map<String, String> configs,
-      int attempt,
-      Reply<Boolean> outcome) {
-    var all = new TreeMap<>(configs);
-    all.putAll(RETENTIONS.get(attempt));
-    admin.createTopic(
-        topic,
-        1,
-        replicas,
-        all,
-        Reply.of(
-            _ -> outcome.answered(true),
-            (code, message) -> {
-              if (code == ErrorCode.TOPIC_ALREADY_EXISTS) {
-                // Another worker was first.
-                outcome.answered(false);
-              } else if (code == ErrorCode.POLICY_VIOLATION && attempt + 1 < RETENTIONS.size()) {
-                create(topic, replicas, configs, attempt + 1, outcome);
-              } else {
-                outcome.failed(code, message);
+                new DeadLetterTopics(admin)
+                    .create(topic, (short) -1, Map.of(ENABLE, "true"), named);
               }
             }));
   }

@@ -40,8 +40,8 @@ public final class DeadLetterHeaders {
   /// Why the letter has no copy of its record, although its group wants one.
   public static final String OMITTED = OWN + "omitted";
 
-  /// The largest batch of letters, and the `max.message.bytes` of a topic that is created for them.
-  /// Letters are not compressed, so they may be larger than their records.
+  /// The largest batch of letters. Letters are not compressed, so they may be larger than their
+  /// records.
   public static final int BATCH_BYTES_MAX = 7 << 20;
 
   private DeadLetterHeaders() {}

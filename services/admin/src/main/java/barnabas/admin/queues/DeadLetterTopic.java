@@ -1,11 +1,13 @@
 package barnabas.admin.queues;
 
+import static barnabas.client.DeadLetterTopics.RECORD_BYTES_MAX;
+
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Configs;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
-import barnabas.client.QueueSetup;
+import barnabas.client.DeadLetterTopics;
 import java.util.Map;
 import java.util.Objects;
 
@@ -15,9 +17,6 @@ import java.util.Objects;
 public final class DeadLetterTopic {
   private static final String KEY = "errors.deadletterqueue.topic.";
   private static final String LIMIT = "max.message.bytes";
-
-  /// The maximum size that a worker's producer sends.
-  private static final int RECORD_BYTES_MAX = 32 << 20;
 
   private DeadLetterTopic() {}
 
@@ -50,10 +49,11 @@ public final class DeadLetterTopic {
       requireLargeEnough(admin, name);
       return;
     }
-    Map<String, String> configs = Map.of(LIMIT, "" + RECORD_BYTES_MAX);
     admin.<Boolean>change(
         (one, reply) ->
-            new QueueSetup(one).createRetaining(name, Short.parseShort(replicas), configs, reply));
+            new DeadLetterTopics(one)
+                .create(
+                    name, Short.parseShort(replicas), Map.of(LIMIT, "" + RECORD_BYTES_MAX), reply));
   }
 
   private static void requireLargeEnough(BlockingAdmin admin, String name) {

@@ -3,6 +3,7 @@ package barnabas.sql.topic;
 import barnabas.application.Admin;
 import barnabas.application.Cluster;
 import barnabas.application.Refused;
+import barnabas.client.DeadLetterTopics;
 import barnabas.client.QuotaAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
@@ -257,16 +258,6 @@ public final class Topics implements AutoCloseable {
   ///
   /// @param partitions -1 for the cluster's default, as with `replicas`
   public void create(String name, int partitions, int replicas, Map<String, String> configs) {
-    create(name, partitions, replicas, configs, configs);
-  }
-
-  /// @param modest the configs to take if the cluster's topic rules forbid the others
-  public void create(
-      String name,
-      int partitions,
-      int replicas,
-      Map<String, String> configs,
-      Map<String, String> modest) {
     try {
       admin
           .<CreateTopicsResponse.CreatableTopicResult>ask(
@@ -274,12 +265,19 @@ public final class Topics implements AutoCloseable {
           .join();
     } catch (CompletionException e) {
       ErrorCode code = e.getCause() instanceof Refused refused ? refused.code() : null;
-      if (code == ErrorCode.POLICY_VIOLATION && !configs.equals(modest)) {
-        create(name, partitions, replicas, modest);
-      } else if (code != ErrorCode.TOPIC_ALREADY_EXISTS) {
+      if (code != ErrorCode.TOPIC_ALREADY_EXISTS) {
         throw refusal(e);
       }
     }
+  }
+
+  /// Does nothing if the topic exists.
+  public void createForDeadLetters(String name) {
+    var _ =
+        await(
+            admin.<Boolean>ask(
+                (one, reply) ->
+                    new DeadLetterTopics(one).create(name, (short) -1, Map.of(), reply)));
   }
 
   public CompletableFuture<SortedMap<TopicPartition, Long>> committed(String group) {

@@ -14,18 +14,6 @@ import org.jspecify.annotations.Nullable;
 /// Checks and creates the topics that a CREATE statement names.
 record SourceTopics(Topics topics, Caller caller) {
 
-  /// A dead letter has headers beyond its record, which may have had the largest size of any topic.
-  private static final Map<String, String> DEAD_LETTER_CONFIGS =
-      Map.of(
-          "cleanup.policy",
-          "delete",
-          "retention.ms",
-          "-1",
-          "retention.bytes",
-          "-1",
-          "max.message.bytes",
-          Integer.toString(16 << 20));
-
   private static String deadLettersOf(Source sink) {
     return Objects.requireNonNullElse(sink.deadLetters(), sink.defaultDeadLetters());
   }
@@ -133,10 +121,7 @@ record SourceTopics(Topics topics, Caller caller) {
   private void createDeadLetters(String topic) {
     if (topics.find(topic) == null) {
       caller.require(Permission.CREATE, topic);
-      caller.audited(
-          "create topic " + topic,
-          () ->
-              topics.create(topic, 1, -1, DEAD_LETTER_CONFIGS, Map.of("cleanup.policy", "delete")));
+      caller.audited("create topic " + topic, () -> topics.createForDeadLetters(topic));
     }
   }
 
