@@ -26,7 +26,15 @@ public final class Codecs {
   public static Codec of(Format format, List<Field> columns, Language language, boolean key) {
     Codec none = new NoColumns(key ? null : format.name().equals("JSON") ? "{}" : "");
     return switch (format.name()) {
-      case "JSON" -> columns.isEmpty() ? none : new JsonCodec(columns, format.wrapped(), false);
+      case "JSON" ->
+          columns.isEmpty()
+              ? none
+              : new JsonCodec(
+                  columns,
+                  format.wrapped(),
+                  language.isAtLeast(Language.V6)
+                      ? JsonReader.Rules.DECLARED
+                      : JsonReader.Rules.TRUNCATING);
       case "CONNECT_JSON", "DEBEZIUM_JSON" ->
           key && columns.isEmpty()
               ? none
@@ -51,7 +59,7 @@ public final class Codecs {
 
   /// For the columns of [SchemaInference]: see [InferredValues].
   public static Codec ofGuessedJson(List<Field> columns) {
-    return new JsonCodec(columns, true, true);
+    return new JsonCodec(columns, true, JsonReader.Rules.GUESSED);
   }
 
   /// The codec for a key or value without columns.

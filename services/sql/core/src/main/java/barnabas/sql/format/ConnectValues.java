@@ -56,7 +56,7 @@ final class ConnectValues {
           }
           default ->
               DataCodec.JSON_TEXT.equals(from.name())
-                  ? json(to)
+                  ? json(to, conversion)
                   : value -> conversion.scalar(value, from, to);
         };
     return value -> value == null ? null : read.apply(value);
@@ -128,11 +128,11 @@ final class ConnectValues {
   }
 
   /// A value without a Connect type is read as in the format JSON.
-  private static Function<Object, @Nullable Object> json(SqlType to) {
+  private static Function<Object, @Nullable Object> json(SqlType to, Conversion conversion) {
     if (to == Simple.STRING) {
       return text -> text;
     }
-    var codec = new JsonCodec(List.of(new Field("JSON", to)), false, false);
+    var codec = new JsonCodec(List.of(new Field("JSON", to)), false, conversion.jsonRules());
     return text -> codec.read(UTF_8.encode((String) text))[0];
   }
 

@@ -41,6 +41,10 @@ public enum Conversion {
         : ofDatabase ? ROUNDED_OR_NULL : ROUNDED;
   }
 
+  JsonReader.Rules jsonRules() {
+    return this == ROUNDED_IF_DECLARED ? JsonReader.Rules.DECLARED : JsonReader.Rules.TRUNCATING;
+  }
+
   /// @throws SqlRefusal if this rule refuses the value
   @Nullable Object scalar(Object given, Schema from, SqlType to) {
     Object value =

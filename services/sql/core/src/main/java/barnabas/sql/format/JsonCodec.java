@@ -30,7 +30,7 @@ final class JsonCodec implements Codec {
   private final @Nullable FlatJsonReader flat;
   private final @Nullable FlatJsonWriter flatWriter;
 
-  JsonCodec(List<Field> columns, boolean wrapped, boolean guessed) {
+  JsonCodec(List<Field> columns, boolean wrapped, JsonReader.Rules rules) {
     for (Field column : columns) {
       if (!holds(column.type())) {
         throw Scalars.cannotHold("JSON", column, "A MAP's key can't be an ARRAY, MAP or STRUCT.");
@@ -39,9 +39,9 @@ final class JsonCodec implements Codec {
     this.columns = List.copyOf(columns);
     this.wrapped = wrapped || columns.size() > 1;
     type = this.wrapped ? new Struct(this.columns) : columns.getFirst().type();
-    reader = new JsonReader(type, guessed);
+    reader = new JsonReader(type, rules);
     flat =
-        this.wrapped && !guessed && FlatJsonReader.supports(columns)
+        this.wrapped && rules != JsonReader.Rules.GUESSED && FlatJsonReader.supports(columns)
             ? new FlatJsonReader(columns, reader)
             : null;
     flatWriter =

@@ -36,6 +36,7 @@ final class JsonReader {
   private final SqlType type;
   private final List<Field> fields;
   private final boolean exactNumbers;
+  private final boolean refusesFraction;
   private final List<InferredValues.Fallback> fallbacks;
 
   /// The readers for a struct's fields, an array's elements or a map's values.
@@ -43,9 +44,20 @@ final class JsonReader {
 
   private final Map<String, Match> matches = new ConcurrentHashMap<>();
 
-  /// @param guessed whether the rules of [InferredValues] apply
-  JsonReader(SqlType type, boolean guessed) {
+  /// The rules for values that their types don't hold exactly.
+  enum Rules {
+    /// An INTEGER or BIGINT drops a fraction, as in ksqlDB.
+    TRUNCATING,
+    /// An INTEGER or BIGINT refuses a fraction.
+    DECLARED,
+    /// Those of [InferredValues].
+    GUESSED
+  }
+
+  JsonReader(SqlType type, Rules rules) {
+    boolean guessed = rules == Rules.GUESSED;
     this.type = type;
+    refusesFraction = rules == Rules.DECLARED && type.isNumber();
     exactNumbers = guessed && type.isNumber();
     fields = type instanceof Struct struct ? struct.fields() : List.of();
     fallbacks = guessed ? InferredValues.fallbacks(fields) : List.of();
@@ -58,7 +70,7 @@ final class JsonReader {
                 case MapOf map -> map.value();
                 default -> fields.get(i).type();
               },
-              guessed);
+              rules);
     }
   }
 
@@ -174,11 +186,12 @@ final class JsonReader {
     return Scalars.ofPlainWhole(isLong ? in.getLongValue() : whole(in), type);
   }
 
-  /// Drops a fraction, as ksqlDB does.
   private long whole(JsonParser in) throws IOException {
     BigDecimal number = exact(in);
     long digits = (long) number.precision() - number.scale();
-    if (digits <= 0 || number.signum() == 0) {
+    if (refusesFraction && number.scale() > 0 && number.stripTrailingZeros().scale() > 0) {
+      throw mismatch(in, type.toString());
+    } else if (digits <= 0 || number.signum() == 0) {
       return 0;
     } else if (digits > LONG_DIGITS || number.toBigInteger().bitLength() >= Long.SIZE) {
       throw Scalars.outOfRange(in.getText(), type);

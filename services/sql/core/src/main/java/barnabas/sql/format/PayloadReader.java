@@ -140,7 +140,7 @@ interface PayloadReader {
   private static PayloadReader connectValue(Schema from) {
     if (ConnectTypes.hasOwnScale(from)) {
       var parts = List.of(new Field("scale", Simple.INTEGER), new Field("value", Simple.BYTES));
-      var reader = new JsonReader(new SqlType.Struct(parts), false);
+      var reader = new JsonReader(new SqlType.Struct(parts), JsonReader.Rules.TRUNCATING);
       return (in, budget) ->
           reader.read(in, budget) instanceof List<?> both
               ? ConnectValues.decimal(both.get(1), both.get(0))
@@ -149,12 +149,12 @@ interface PayloadReader {
     SqlType type = ConnectTypes.sqlType(from, false);
     if (type == Simple.TIME) {
       // The conversion decides on a time outside the day.
-      var number = new JsonReader(Simple.BIGINT, false);
+      var number = new JsonReader(Simple.BIGINT, JsonReader.Rules.TRUNCATING);
       return (in, budget) -> number.read(in, budget) instanceof Long ms ? new Date(ms) : null;
     }
     int scale = type instanceof SqlType.Decimal ? ConnectTypes.scale(from) : 0;
-    var reader = new JsonReader(type, false);
-    var bytes = new JsonReader(Simple.BYTES, false);
+    var reader = new JsonReader(type, JsonReader.Rules.TRUNCATING);
+    var bytes = new JsonReader(Simple.BYTES, JsonReader.Rules.TRUNCATING);
     return (in, budget) -> {
       if (type instanceof SqlType.Decimal && in.hasToken(JsonToken.VALUE_STRING)) {
         return ConnectValues.decimal(bytes.read(in, budget), scale);

@@ -25,7 +25,7 @@ final class SchemalessReader {
   SchemalessReader(List<Field> columns, boolean wrapped, Conversion conversion) {
     this.columns = List.copyOf(columns);
     this.conversion = conversion;
-    texts = new JsonCodec(withTexts(columns), wrapped, false);
+    texts = new JsonCodec(withTexts(columns), wrapped, conversion.jsonRules());
   }
 
   @Nullable Object[] read(ByteBuffer bytes) {

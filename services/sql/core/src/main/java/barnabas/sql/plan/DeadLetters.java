@@ -37,9 +37,8 @@ record DeadLetters(@Nullable String topic, boolean copies) {
   /// Reports a row as dropped, and writes its columns as JSON. A join has not kept the columns that
   /// its query does not use, so NULLs are left out.
   ///
-  /// @param row has at least a value for each column
-  void drop(
-      Event event, List<Field> columns, @Nullable Object[] row, String reason, Packet.Output out) {
+  /// @param event has at least a value for each column, unless it is a tombstone
+  void drop(Event event, List<Field> columns, String reason, Packet.Output out) {
     Result.Problem problem = event.problem(Result.Problem.Kind.DROPPED, reason);
     out.accept(Packet.done(problem));
     if (topic == null) {
@@ -47,8 +46,8 @@ record DeadLetters(@Nullable String topic, boolean copies) {
     }
     List<Field> fields = new ArrayList<>();
     List<Object> values = new ArrayList<>();
-    for (int i = 0; i < columns.size(); i++) {
-      if (row[i] instanceof Object value) {
+    for (int i = 0; event.values() != null && i < columns.size(); i++) {
+      if (event.row()[i] instanceof Object value) {
         fields.add(columns.get(i));
         values.add(value);
       }

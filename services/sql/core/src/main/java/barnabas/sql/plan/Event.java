@@ -56,6 +56,21 @@ record Event(
     }
   }
 
+  /// Reports a row as dropped, and writes its dead letter. [Flow#drop] gives one.
+  interface Drop {
+    void accept(Event event, String reason, Packet.Output out);
+
+    /// @param window such as "Its session"
+    /// @param clockMs the time by which it had closed
+    default void late(Event event, String window, long clockMs, Packet.Output out) {
+      accept(
+          event,
+          "%s had closed: ROWTIME is %s, and the stream was at %s."
+              .formatted(window, Instant.ofEpochMilli(event.timeMs), Instant.ofEpochMilli(clockMs)),
+          out);
+    }
+  }
+
   /// An event as a stage receives it.
   ///
   /// @param right whether it comes from the right side of a join, or is a retraction
@@ -186,20 +201,7 @@ record Event(
   }
 
   TypedExpression.Failures failures(Packet.Output out) {
-    return reason -> report(Result.Problem.Kind.FAILED, reason, out);
-  }
-
-  void drop(String reason, Packet.Output out) {
-    report(Result.Problem.Kind.DROPPED, reason, out);
-  }
-
-  /// @param window such as "Its session"
-  /// @param clockMs the time by which it had closed
-  void dropLate(String window, long clockMs, Packet.Output out) {
-    drop(
-        "%s had closed: ROWTIME is %s, and the stream was at %s."
-            .formatted(window, Instant.ofEpochMilli(timeMs), Instant.ofEpochMilli(clockMs)),
-        out);
+    return reason -> out.accept(Packet.done(problem(Result.Problem.Kind.FAILED, reason)));
   }
 
   /// A row as [Packed] stores it.
@@ -213,9 +215,5 @@ record Event(
 
   Result.Problem problem(Result.Problem.Kind kind, String reason) {
     return new Result.Problem(kind, origin.topic, origin.partition, origin.offset, reason);
-  }
-
-  private void report(Result.Problem.Kind kind, String reason, Packet.Output out) {
-    out.accept(Packet.done(problem(kind, reason)));
   }
 }

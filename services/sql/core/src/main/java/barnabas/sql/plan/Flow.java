@@ -13,6 +13,7 @@ import barnabas.sql.expression.Source;
 import barnabas.sql.topic.TableView;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.topic.Upstream;
+import barnabas.sql.type.Field;
 import barnabas.sql.type.Language;
 import barnabas.world.Invariant;
 import java.util.ArrayList;
@@ -126,11 +127,24 @@ final class Flow {
     return language.isAtLeast(Language.V6) && (sink == null || sink.holdsKey(key));
   }
 
-  /// Those for the rows that the result can't hold.
-  DeadLetters deadLetters() {
-    return sink != null && language.isAtLeast(Language.V6)
-        ? inputs.getFirst().deadLetters.get()
-        : DeadLetters.NONE;
+  /// The only way to drop a row.
+  ///
+  /// @param columns of the events' values
+  Event.Drop drop(List<Field> columns) {
+    return (event, reason, out) -> deadLettersOf(event).drop(event, columns, reason, out);
+  }
+
+  /// Those of the event's source. A window that closes has no source.
+  private DeadLetters deadLettersOf(Event event) {
+    if (sink == null || !language.isAtLeast(Language.V6)) {
+      return DeadLetters.NONE;
+    }
+    return inputs.stream()
+        .filter(each -> each.topic().equals(event.origin().topic()))
+        .findFirst()
+        .orElse(inputs.getFirst())
+        .deadLetters
+        .get();
   }
 
   /// Only a topic that the user has named gets copies of the source's records.

@@ -6,6 +6,7 @@ import barnabas.sql.expression.Source;
 import barnabas.sql.expression.TypedExpression;
 import barnabas.sql.syntax.Expression;
 import barnabas.sql.syntax.Select;
+import barnabas.sql.type.Field;
 import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.sql.type.SqlType;
@@ -109,10 +110,15 @@ final class GroupPlanner {
         window.graceMs() >= 0
             ? window.graceMs()
             : groups.changes() ? Planner.usualGraceMs(window.sizeMs()) : 0;
+    // A window's stage gets only the key and the arguments of the aggregates.
+    Event.Drop ofKeys =
+        flow.drop(result.keys().stream().map(key -> new Field(key.name(), key.type())).toList());
+    Event.Drop drop =
+        (event, reason, out) -> ofKeys.accept(event.with(event.key().toArray()), reason, out);
     PartitionDelay.Timed stage =
         window.type().equals("SESSION")
-            ? new Sessions(groups, window.sizeMs(), graceMs)
-            : new TimeWindows(groups, window.sizeMs(), window.advanceMs(), graceMs);
+            ? new Sessions(groups, window.sizeMs(), graceMs, drop)
+            : new TimeWindows(groups, window.sizeMs(), window.advanceMs(), graceMs, drop);
     String what =
         "aggregate in %s windows of %d ms, advance %d ms, grace %d ms, emit %s"
             .formatted(
@@ -158,14 +164,13 @@ final class GroupPlanner {
         Arrays.asList(TypedExpression.all(grouping.keys(), event.row(), event.failures(out)));
     if (key.contains(null) && !flow.holdsGroup(key)) {
       String reason = "GROUP BY " + result.keys().get(key.indexOf(null)).name() + " is NULL.";
-      String hint = " The result's key format has no NULL; KEY_FORMAT='JSON' has.";
-      flow.deadLetters()
-          .drop(
-              event,
-              input.scope().fields(),
-              event.row(),
-              reason + (select.language().isAtLeast(Language.V6) ? hint : ""),
-              out);
+      if (select.language().isAtLeast(Language.V6)) {
+        Event.Origin origin = event.origin();
+        throw SqlRefusal.invalid(
+            "Offset %d of %s-%d: %s The result's key format has no NULL, so its totals would lack this row. Create the result again with KEY_FORMAT='JSON', or leave such rows out with WHERE … IS NOT NULL."
+                .formatted(origin.offset(), origin.topic(), origin.partition(), reason));
+      }
+      flow.drop(input.scope().fields()).accept(event, reason, out);
       return null;
     }
     return event.withKey(key).with(grouping.arguments(event.row(), event.failures(out)));

@@ -6,7 +6,22 @@ import org.jspecify.annotations.Nullable;
 /// The logic that all joins share: which rows to emit. A joined row has the left values, the right
 /// values and the key.
 record JoinOutput(
-    int leftWidth, int rightWidth, boolean keepsLeft, boolean keepsRight, Event.Step next) {
+    int leftWidth,
+    int rightWidth,
+    boolean keepsLeft,
+    boolean keepsRight,
+    Event.Step next,
+    Event.Drop leftDrop,
+    Event.Drop rightDrop) {
+
+  /// The same join with another next step, for which no right row is kept.
+  JoinOutput ofLeftRows(Event.Step other) {
+    return new JoinOutput(leftWidth, rightWidth, keepsLeft, false, other, leftDrop, rightDrop);
+  }
+
+  Event.Drop drop(boolean right) {
+    return right ? rightDrop : leftDrop;
+  }
 
   boolean keeps(boolean right) {
     return right ? keepsRight : keepsLeft;

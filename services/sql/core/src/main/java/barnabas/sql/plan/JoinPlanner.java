@@ -103,7 +103,9 @@ final class JoinPlanner {
             rightScope.slots().size(),
             join.keepsLeft(),
             join.keepsRight(),
-            end);
+            end,
+            flow.drop(left.scope().fields()),
+            flow.drop(rightScope.fields()));
   }
 
   Relation plan() {
@@ -297,9 +299,7 @@ final class JoinPlanner {
         (event, out) ->
             out.accept(event.to(first + 2, event.key().subList(0, left.keys().size()), false));
     flow.add(
-        new TableStages.ForeignKeyJoin(
-            new JoinOutput(
-                joined.leftWidth(), joined.rightWidth(), join.keepsLeft(), false, toCheck)),
+        new TableStages.ForeignKeyJoin(joined.ofLeftRows(toCheck)),
         kind() + " join by foreign key");
     flow.add(new TableStages.ForeignKeyCheck(end), "keep each row's newest result");
     left.leadTo(Event.Step.toStage(first, false));
@@ -324,7 +324,7 @@ final class JoinPlanner {
     return (event, out) -> {
       Object value = key.orNull(event.row(), event.failures(out));
       if (left.window() != null && value == null) {
-        event.drop("The key of the join is NULL.", out);
+        joined.drop(right).accept(event, "The key of the join is NULL.", out);
         return;
       }
       Event keyed = left.window() != null ? event : event.withKey(Collections.singletonList(value));

@@ -187,13 +187,7 @@ public final class Planner {
               throw e;
             }
             String reason = "The row can't be written: " + e.getMessage();
-            flow.deadLetters()
-                .drop(
-                    event,
-                    row == null ? List.of() : fields,
-                    row == null ? new Object[0] : row,
-                    reason,
-                    out);
+            flow.drop(fields).accept(event.with(row), reason, out);
             return;
           }
           out.accept(Packet.done(new Result.Write(notFromFuture(record), false)));

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// and a row within the gap of several sessions merges them. Each key's state has a [Timeline] of
 /// its sessions, ordered by end and tagged with the start, and one entry per session with its
 /// aggregates. Sessions do not overlap, so their starts are ordered too.
-record Sessions(Groups groups, long gapMs, long graceMs) implements PartitionDelay.Timed {
+record Sessions(Groups groups, long gapMs, long graceMs, Event.Drop drop)
+    implements PartitionDelay.Timed {
   private static final String ENDS = "ends";
 
   @Override
@@ -27,7 +28,7 @@ record Sessions(Groups groups, long gapMs, long graceMs) implements PartitionDel
     long startMs = near.isEmpty() ? timeMs : Math.min(timeMs, near.getFirst().tag());
     long endMs = near.isEmpty() ? timeMs : Math.max(timeMs, near.getLast().timeMs());
     if (closesMs(endMs) <= clockMs) {
-      event.dropLate("Its session", clockMs, out);
+      drop.late(event, "Its session", clockMs, out);
       return;
     }
     reached.subList(0, reached.size() - near.size()).forEach(each -> close(ends, each, state, out));

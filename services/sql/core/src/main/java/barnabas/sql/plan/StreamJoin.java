@@ -35,7 +35,7 @@ record StreamJoin(
       if (keepsLate && joined.keeps(right)) {
         joined.next().accept(joined.with(event, right, null, 0), out);
       } else {
-        event.dropLate("The join's window", clockMs, out);
+        joined.drop(right).late(event, "The join's window", clockMs, out);
       }
       return;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The stage for GROUP BY in tumbling or hopping windows, which start at multiples of their
 /// advance. Each key has one state entry per window.
-record TimeWindows(Groups groups, long sizeMs, long advanceMs, long graceMs)
+record TimeWindows(Groups groups, long sizeMs, long advanceMs, long graceMs, Event.Drop drop)
     implements PartitionDelay.Timed {
   /// The maximum number of windows per row.
   static final int OVERLAP_MAX = 10_000;
@@ -19,7 +19,7 @@ record TimeWindows(Groups groups, long sizeMs, long advanceMs, long graceMs)
     Event event = Event.Sent.of(packet).event();
     long clockMs = Groups.clockMs(event, state);
     if (event.timeMs() / advanceMs * advanceMs + sizeMs + graceMs <= clockMs) {
-      event.dropLate("Its window", clockMs, out);
+      drop.late(event, "Its window", clockMs, out);
     }
     for (long startMs = firstStartMs(event); startMs <= event.timeMs(); startMs += advanceMs) {
       if (startMs + sizeMs + graceMs > clockMs) {

@@ -82,7 +82,7 @@ record VersionedTableJoin(
     if (joined.keepsLeft()) {
       event.failures(out).add(reason);
     } else {
-      event.drop(reason, out);
+      joined.drop(false).accept(event, reason, out);
     }
   }
 

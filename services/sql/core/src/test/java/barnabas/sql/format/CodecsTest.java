@@ -83,7 +83,7 @@ class CodecsTest {
   @Test
   void jsonIsCoerced() {
     assertThat(alone(Simple.INTEGER, "\"12\"")).isEqualTo(12);
-    assertThat(alone(Simple.BIGINT, "12.9")).isEqualTo(12L);
+    assertThat(alone(Simple.BIGINT, "12.0")).isEqualTo(12L);
     assertThat(alone(Simple.STRING, "{\"a\": [1.10, null, \"x\"]}"))
         .isEqualTo("{\"a\":[1.10,null,\"x\"]}");
     assertThat(alone(Simple.TIMESTAMP, "\"1970-01-01T01:00:01+01:00\""))

@@ -36,7 +36,7 @@ class FlatJsonReaderTest {
   private static final List<String> SPACES = List.of("", "", "", "", " ", "\r\n\t");
   private static final byte[] DAMAGE = "\0\1 \"\\,:{}-.0e\u007f".getBytes(UTF_8);
 
-  private final JsonCodec codec = new JsonCodec(COLUMNS, true, false);
+  private final JsonCodec codec = new JsonCodec(COLUMNS, true, JsonReader.Rules.DECLARED);
 
   @Test
   void randomAndDamagedRecordsAreDeclinedOrReadAsByTheParser() {
@@ -68,7 +68,8 @@ class FlatJsonReaderTest {
   }
 
   private static FlatJsonReader reader() {
-    return new FlatJsonReader(COLUMNS, new JsonReader(new SqlType.Struct(COLUMNS), false));
+    return new FlatJsonReader(
+        COLUMNS, new JsonReader(new SqlType.Struct(COLUMNS), JsonReader.Rules.DECLARED));
   }
 
   /// It lies between other bytes, and may be damaged or cut short.

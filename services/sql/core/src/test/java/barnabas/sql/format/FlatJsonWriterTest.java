@@ -28,7 +28,7 @@ class FlatJsonWriterTest {
 
   @Test
   void randomRowsAreDeclinedOrWrittenAsByJackson() {
-    var codec = new JsonCodec(COLUMNS, true, false);
+    var codec = new JsonCodec(COLUMNS, true, JsonReader.Rules.DECLARED);
     var random = new Random(1);
     int accepted = 0;
     for (int round = 0; round < 100_000; round++) {

@@ -20,7 +20,9 @@ class JsonBudgetTest {
             IntStream.range(0, 5_000)
                 .mapToObj(i -> new Field("F" + i, SqlType.Simple.INTEGER))
                 .toList());
-    Codec codec = new JsonCodec(List.of(new Field("A", new SqlType.ArrayOf(wide))), false, false);
+    Codec codec =
+        new JsonCodec(
+            List.of(new Field("A", new SqlType.ArrayOf(wide))), false, JsonReader.Rules.DECLARED);
 
     assertThatThrownBy(() -> codec.read(emptyObjects(500)))
         .isInstanceOf(SqlRefusal.class)

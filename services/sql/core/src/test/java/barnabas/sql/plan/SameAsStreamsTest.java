@@ -69,14 +69,15 @@ class SameAsStreamsTest {
   @Test
   void anAggregateGivesTheSameChanges() {
     new Pair(
-            SUMS + "GROUP BY k", in -> stream(in, "s").groupByKey().reduce(Integer::sum).toStream())
+            SUMS + "WHERE k IS NOT NULL GROUP BY k",
+            in -> stream(in, "s").groupByKey().reduce(Integer::sum).toStream())
         .agreeOn(all -> all, "s");
   }
 
   @Test
   void anAggregateByAValueGivesTheSameChanges() {
     new Pair(
-            "CREATE TABLE o AS SELECT f, SUM(n) AS total FROM s GROUP BY f",
+            "CREATE TABLE o AS SELECT f, SUM(n) AS total FROM s WHERE f IS NOT NULL GROUP BY f",
             in -> stream(in, "s").groupBy((_, n) -> foreign(n)).reduce(Integer::sum).toStream())
         .agreeOn(all -> all, "s");
   }
@@ -84,7 +85,7 @@ class SameAsStreamsTest {
   @Test
   void havingGivesTheSameChanges() {
     new Pair(
-            SUMS + "GROUP BY k HAVING SUM(n) % 3 = 0",
+            SUMS + "WHERE k IS NOT NULL GROUP BY k HAVING SUM(n) % 3 = 0",
             in ->
                 stream(in, "s")
                     .groupByKey()
@@ -97,7 +98,7 @@ class SameAsStreamsTest {
   @Test
   void aTablesAggregateGivesTheSameChanges() {
     new Pair(
-            "CREATE TABLE o AS SELECT f, COALESCE(SUM(n), 0) AS total FROM t GROUP BY f",
+            "CREATE TABLE o AS SELECT f, COALESCE(SUM(n), 0) AS total FROM t WHERE f IS NOT NULL GROUP BY f",
             in ->
                 table(in, "t")
                     .groupBy((_, n) -> KeyValue.pair(foreign(n), n))
@@ -131,7 +132,12 @@ class SameAsStreamsTest {
     store.withRetention(ofMillis(2 * END_MS));
 
     new Pair(
-            SUMS + "WINDOW " + window + grace(",", graceMs) + ") GROUP BY k EMIT " + emit,
+            SUMS
+                + "WINDOW "
+                + window
+                + grace(",", graceMs)
+                + ") WHERE k IS NOT NULL GROUP BY k EMIT "
+                + emit,
             in ->
                 stream(in, "s")
                     .groupByKey()
@@ -165,7 +171,7 @@ class SameAsStreamsTest {
             SUMS
                 + "WINDOW SESSION (10 MILLISECONDS"
                 + grace(",", givenMs)
-                + ") GROUP BY k"
+                + ") WHERE k IS NOT NULL GROUP BY k"
                 + having
                 + " EMIT "
                 + emit,

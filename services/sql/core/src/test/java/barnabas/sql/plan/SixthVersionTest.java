@@ -49,23 +49,71 @@ class SixthVersionTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"KAFKA", "PROTOBUF_NOSR"})
-  void aRowWhoseGroupTheKeyFormatLacksIsADeadLetter(String format) {
+  void aRowWhoseGroupTheKeyFormatLacksStopsTheQuery(String format) {
     String query = "CREATE TABLE o WITH (KEY_FORMAT='%s') AS SELECT f, COUNT(*) FROM e GROUP BY f";
 
-    MemoryEngine engine =
-        engine(query.formatted(format), Language.V6).send("e", "a", "{\"n\":7}", 1);
+    MemoryEngine engine = engine(query.formatted(format), Language.V6);
+    MemoryEngine filtered =
+        engine(query.formatted(format).replace("GROUP", "WHERE f IS NOT NULL GROUP"), Language.V6);
+
+    assertThatThrownBy(() -> engine.send("e", "a", "{\"n\":7}", 1))
+        .hasMessageContainingAll("Offset 0 of e-0", "KEY_FORMAT='JSON'", "IS NOT NULL");
+    assertThat(filtered.send("e", "a", "{\"n\":7}", 1).problems()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          TABLE o AS SELECT k, COUNT(*) FROM e WINDOW TUMBLING (SIZE 1 SECOND, GRACE PERIOD 0 SECONDS) GROUP BY k | {"K":"a"}
+          TABLE o AS SELECT k, COUNT(*) FROM e WINDOW SESSION (1 SECOND, GRACE PERIOD 0 SECONDS) GROUP BY k | {"K":"a"}
+          STREAM o AS SELECT e.k, e.n FROM e JOIN s WITHIN 1 SECOND GRACE PERIOD 0 SECONDS ON e.k = s.k | {"K":"a","N":7
+          STREAM o AS SELECT e.k, e.n FROM e JOIN t ON e.k = t.k | {"K":"a","N":7
+          """)
+  void aRowThatIsTooOldIsADeadLetter(String query, String letter) {
+    MemoryEngine engine = engine("CREATE " + query, Language.V6);
+    if (query.contains("JOIN t")) {
+      engine.send("t", "a", "{}", 50_000);
+    }
+
+    engine.send("e", "a", "{}", 60_000).send("e", "a", "{\"n\":7}", 1);
+
+    assertThat(engine.problems()).singleElement().asString().startsWith("dropped");
+    assertThat(deadValues(engine)).singleElement().asString().startsWith(letter);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"JSON, 2.5", "JSON, 1e-9", "JSON, '\"2.5\"'", "CONNECT_JSON, -2.5", "DELIMITED, 2.5"})
+  void aFractionInAWholeNumberIsUnreadable(String format, String number) {
+    String query =
+        "CREATE STREAM w (n BIGINT) WITH (KAFKA_TOPIC='w', VALUE_FORMAT='%s'); SELECT n FROM w"
+            .formatted(format);
+    String value = format.equals("DELIMITED") ? "%s" : "{\"n\":%s}";
+
+    MemoryEngine engine = engine(query, Language.V6).send("w", null, value.formatted(number), 1);
 
     assertThat(engine.takeTexts()).isEmpty();
-    assertThat(engine.problems()).singleElement().asString().contains("KEY_FORMAT='JSON'");
-    assertThat(deadValues(engine)).singleElement().asString().startsWith("{\"K\":\"a\",\"N\":7,");
+    assertThat(engine.problems()).singleElement().asString().startsWith("unreadable");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"V6, 2.0", "V6, 0.2e1", "V5, 2.5"})
+  void aWholeNumberIsReadInAnySpellingAndVersion5DropsAFraction(Language language, String number) {
+    MemoryEngine engine = engine("SELECT n FROM e", language);
+
+    assertThat(engine.send("e", "a", "{\"n\":" + number + "}", 1).takeTexts())
+        .containsExactly("[2]");
   }
 
   @Test
   void theDefaultDeadLettersShowTheResultsReadersNothingOfTheSource() {
-    String query = "CREATE TABLE o WITH (KAFKA_TOPIC='o') AS SELECT f, COUNT(*) FROM e GROUP BY f";
+    String query =
+        "CREATE TABLE o WITH (KAFKA_TOPIC='o') AS SELECT k, COUNT(*) FROM e WINDOW TUMBLING (SIZE 1 SECOND, GRACE PERIOD 0 SECONDS) GROUP BY k";
     var engine =
         new MemoryEngine(Script.job(EVENTS.replace("'d'", "'o.dlq'") + query, Language.V6));
 
+    engine.send("e", "secret", "{}", 60_000);
     engine.send("e", "secret", "{\"n\":7}", 1).send("e", "secret", "{\"n\":\"secret\"}", 2);
 
     assertThat(engine.deadLetters())
