@@ -49,7 +49,7 @@ record DroppedRows(
 
   /// The loss that is known before the new table is written. [#compare] can find more.
   Loss predict() {
-    return count(deleted(), deleted(), "%s, whose records retention has deleted");
+    return count(deleted(), deleted(), "%s, whose records retention or a trim has deleted");
   }
 
   /// The loss of new tables that have caught up with the topic. It reads all their files, and so

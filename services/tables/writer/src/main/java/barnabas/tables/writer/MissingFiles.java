@@ -92,7 +92,7 @@ final class MissingFiles {
     String errors = context.names().errors(config.topic());
     long deleted = bounds.starts().values().stream().mapToLong(each -> each).sum();
     String loss =
-        "without the rows whose records the topic no longer has (retention has deleted %d offsets%s)"
+        "without the rows whose records the topic no longer has (retention or a trim has deleted %d offsets%s)"
             .formatted(deleted, config.isCompacted() ? ", and the topic is compacted" : "");
     if (!context.catalog().isBuiltIn()) {
       throw new ToolFailure(

@@ -31,7 +31,10 @@ final class TableProblems {
                   .formatted(
                       topic, Counts.of(table.errors(), "record"), Counts.of(table.rows(), "row")),
               rejected.commonest().text(),
-              "'./barnabas tables errors %s' lists all reasons, of which this is the commonest. Correct the producer, or write the table again with other settings. For example, './barnabas tables rewrite %1$s --columns \"NAME TYPE\" --infer' changes the type of a column of plain JSON."
+              ("'./barnabas tables errors %s' lists all reasons, of which this is the commonest. "
+                      + (table.mode().equals("changes")
+                          ? "Correct the row in the database, or the connector's settings. The table gets the row with its next change."
+                          : "Correct the producer, or write the table again with other settings. For example, './barnabas tables rewrite %1$s --columns \"NAME TYPE\" --infer' changes the type of a column of plain JSON."))
                   .formatted(topic)));
     }
     if (status.warning() instanceof String warning) {
@@ -54,7 +57,7 @@ final class TableProblems {
             ? "The writer keeps trying, and goes on once the cause is gone. './barnabas tables describe %s' shows its settings. If a rewrite has failed, './barnabas tables rewrite %1$s --cancel' ends it."
             : status.resumeToken().isEmpty()
                 ? "'./barnabas tables rewrite %s' writes the table again from the topic."
-                : "'./barnabas tables resume %s' accepts the loss, and './barnabas tables rewrite %1$s' writes the table again from the topic.";
+                : "'./barnabas tables resume %s' accepts the loss. Otherwise do what the reason says; if it names no remedy, './barnabas tables rewrite %1$s' writes the table again from the topic.";
     return new Problem(
         ProblemKind.TABLE_STOPPED,
         status.topic(),

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.client.TopicPartition;
+import barnabas.schemas.format.SchemaType;
+import barnabas.tables.catalog.Inspection;
 import barnabas.tables.catalog.Inspection.Inference;
 import barnabas.tables.catalog.Inspection.TableChange;
 import barnabas.tables.catalog.TableNames;
@@ -13,9 +15,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.OffsetDateTime;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import org.apache.iceberg.exceptions.ValidationException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -83,6 +88,40 @@ class RewriteTest {
     assertThat(topic.rows()).containsExactly("a", "b", "c");
     topic.resume("lacks 2 of 3 rows");
     assertThat(topic.rows()).containsExactly("c");
+  }
+
+  /// Each value has a new field, so a round ends after three values, in a random partition.
+  @Test
+  void aLoadAndARewriteOfAGrownTopicSurviveTheLossOfTheIndex() {
+    var random = new Random(1);
+    var topic = rig.topic("iceberg.mode=upsert");
+    rig.admin.growTopic(topic.name, 3).join();
+    Map<String, Long> expected = new HashMap<>();
+    for (int i = 0; i < 36; i++) {
+      String key = "k" + random.nextInt(8);
+      long timeMs = 1_000 + i;
+      String schema = "{'type':'record','name':'R','fields':[{'name':'f%d','type':'int'}]}";
+      byte[] value =
+          i >= 12 && random.nextBoolean()
+              ? null
+              : topic.encode(SchemaType.AVRO, schema.formatted(i), "{'f%d':1}".formatted(i));
+      expected.compute(key, (_, _) -> value == null ? null : timeMs);
+      rig.producer.send(topic.record(i / 12, timeMs, key, value)).join();
+    }
+
+    for (boolean rewrites : List.of(false, true)) {
+      if (rewrites) {
+        topic.change(null, Inspection.Inference.NEVER, true);
+      }
+      while (topic.writer.run(topic.config()) == 0) {
+        topic.writer.retire(false);
+      }
+
+      assertThat(TableRig.read(topic.write().table()))
+          .map(
+              row -> ((OffsetDateTime) TableRig.kafka(row, "timestamp")).toInstant().toEpochMilli())
+          .containsExactlyInAnyOrderElementsOf(expected.values());
+    }
   }
 
   @Test
