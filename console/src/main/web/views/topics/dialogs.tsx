@@ -109,10 +109,7 @@ export function AddPartitions({ topic }: { topic: TopicDetails }) {
         required
         {...bind("total")}
       />
-      <Notice tone="warning">
-        Partitions can't be removed again. New records of a key may go to another partition than its earlier ones, and
-        can then be read before them.
-      </Notice>
+      <Notice tone="warning">Partitions can't be removed again.</Notice>
     </FormDialog>
   );
 }

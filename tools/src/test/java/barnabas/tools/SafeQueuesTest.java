@@ -3,10 +3,12 @@ package barnabas.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +56,11 @@ class SafeQueuesTest extends OneBroker {
             "allow.everyone.if.no.acl.found", "true",
             "offsets.topic.num.partitions", "1");
     try (var secured = new Broker(own, settings)) {
+      secured
+          .run(
+              "acls add --user ANONYMOUS --deny --operation describe-configs --topic air-in"
+                  .split(" "))
+          .done();
       for (String acl :
           List.of("ANONYMOUS --topic-prefix air-", "other --topic *", "other --cluster")) {
         secured.run(("acls add --operation all --user " + acl).split(" ")).done();
@@ -62,6 +69,12 @@ class SafeQueuesTest extends OneBroker {
       assertThat(secured.run("queues", "set", "air-pay").done()).contains("created air-pay.dlq");
       assertThat(secured.run("queues set air-x --dead-letter-topic dlq.air-x".split(" ")).refused())
           .contains("the dead-letter topic dlq.air-x");
+
+      secured.input("task\n", "produce", "air-in").done();
+      secured.run("consume air-in --queue air-pay --reject --follow -n 1".split(" ")).done();
+      secured.run("consume air-pay.dlq --follow -n 1".split(" ")).done();
+      assertThat(secured.run("queues resend air-pay --all --execute".split(" ")).refused())
+          .contains("can't read the configs of air-in", "--force");
     }
   }
 
@@ -116,6 +129,23 @@ class SafeQueuesTest extends OneBroker {
     run("consume latest --queue lossy").done();
     assertThat(run("topics alter plain --config cleanup.policy=compact").refused())
         .contains("the queue lossy", "--force");
+  }
+
+  @Test
+  void aQueueThatReadsAbortedRecordsGetsItsLettersOnceAndInBatches() {
+    run("queues set eager").done();
+    run("configs set --group eager share.isolation.level=read_uncommitted").done();
+    input("a\nb\nc\n" + new BigInteger(40_000, new Random(1)) + "\n", "produce eager").done();
+    run("consume eager --queue eager --reject --follow -n 4").done();
+    run("consume eager.dlq --follow -n 4").done();
+    run("topics alter eager --config max.message.bytes=2000").done();
+
+    assertThat(run("queues resend eager --all --execute").err()).contains("refused: 1 dead letter");
+
+    assertThat(run("consume eager --from 4 --isolation-level read_uncommitted").done())
+        .containsExactly("a", "b", "c");
+    assertThat(run("consume eager --from 6").done()).containsExactly("c");
+    assertThat(run("queues delete eager").refused()).contains("3 records of eager");
   }
 
   @Test

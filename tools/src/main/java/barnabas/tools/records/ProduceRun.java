@@ -272,7 +272,8 @@ final class ProduceRun {
               words
                   + (suggestion.isEmpty()
                       ? "; './barnabas topics list' shows topics and their partition counts"
-                      : suggestion);
+                      : suggestion)
+                  + "; './barnabas topics create TOPIC --partitions N' creates a topic with enough partitions";
           case TOPIC_AUTHORIZATION_FAILED,
               CLUSTER_AUTHORIZATION_FAILED,
               TRANSACTIONAL_ID_AUTHORIZATION_FAILED ->

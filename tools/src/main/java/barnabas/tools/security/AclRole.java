@@ -11,7 +11,8 @@ import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.ResourceType;
 import java.util.List;
 
-/// A predefined set of ACL operations. Producer and consumer match those of `kafka-acls`.
+/// A predefined set of ACL operations. Producer and consumer match those of `kafka-acls`, but a
+/// consumer also sees its group's configs, which the first worker of a queue checks.
 enum AclRole {
   PRODUCER,
   CONSUMER,
@@ -29,7 +30,9 @@ enum AclRole {
               ? List.of(WRITE, CREATE, DESCRIBE)
               : transactional ? List.of(WRITE, DESCRIBE) : List.of();
       case CONSUMER ->
-          topic ? List.of(READ, DESCRIBE) : type == ResourceType.GROUP ? List.of(READ) : List.of();
+          topic
+              ? List.of(READ, DESCRIBE)
+              : type == ResourceType.GROUP ? List.of(READ, DESCRIBE_CONFIGS) : List.of();
       case VIEWER -> transactional ? List.of(DESCRIBE) : List.of(DESCRIBE, DESCRIBE_CONFIGS);
       case OWNER -> List.of(ALL);
     };

@@ -18,7 +18,7 @@ public final class AclCheck {
 
   @Option(
       names = "--without-acls",
-      description = "Copy although this cluster would not enforce the source's ACLs.")
+      description = "Go on although this cluster would not enforce the topics' ACLs.")
   boolean isWaived;
 
   /// For a copy that includes the ACLs.
@@ -37,9 +37,9 @@ public final class AclCheck {
     } catch (ToolFailure refused) {
       if (refused.code() == ErrorCode.SECURITY_DISABLED) {
         refuse(
-            "the source has ACLs, but this cluster has no authorizer, so everyone could read all records");
+            "the original cluster has ACLs, but this cluster has no authorizer, so everyone could read all records");
       } else if (refused.code() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
-        refuse("the source has ACLs, and this user may not read this cluster's");
+        refuse("the original cluster has ACLs, and this user may not read this cluster's");
       }
       throw refused;
     }
@@ -51,7 +51,7 @@ public final class AclCheck {
   /// Refuses for a reason, unless the option is given.
   void refuse(String reason) {
     if (!isWaived) {
-      throw new ToolFailure(reason + "; --without-acls copies anyway");
+      throw new ToolFailure(reason + "; --without-acls goes on anyway");
     }
   }
 
@@ -73,11 +73,11 @@ public final class AclCheck {
         });
     if (!undenied.isEmpty()) {
       refuse(
-          "this cluster lacks the source's DENY ACLs of %s; add those ACLs first"
+          "this cluster lacks the original DENY ACLs of %s; add those ACLs first"
               .formatted(Notes.list(undenied)));
     } else if (!opened.isEmpty()) {
       refuse(
-          "everyone could read %s here, unlike at the source; add ACLs first"
+          "everyone could read %s here, unlike in the original cluster; add ACLs first"
               .formatted(Notes.list(opened)));
     }
   }

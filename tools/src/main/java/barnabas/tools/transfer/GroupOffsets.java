@@ -157,7 +157,7 @@ public record GroupOffsets(
             .toList();
     if (!beyond.isEmpty()) {
       notes.add(
-          "group %s has committed beyond the end at the source (%s), and gets the end here"
+          "group %s has committed beyond the original end (%s), and gets the end here"
               .formatted(group, Notes.list(beyond)));
     }
   }

@@ -122,7 +122,7 @@ public final class SchemaCopy {
     if (target.readIfAllowed().state().versions().count() > 0) {
       throw new ToolFailure(
           cause
-              + ", so an id in a record may name another schema in this cluster's registry; --exclude _schemas copies the records anyway");
+              + ", so an id in a record may name another schema in this cluster's registry; --exclude _schemas goes on without the schemas");
     }
   }
 
@@ -185,11 +185,11 @@ public final class SchemaCopy {
           List.of(
               "id "
                   + id
-                  + " of a deleted schema is taken by a schema of which the source has no record"));
+                  + " of a deleted schema is taken by a schema of which the original registry has no record"));
     } else if (here.lastId(Subject.DEFAULT_CONTEXT) < id && merge.whyAbsent() == null) {
       merge.reserve(id);
     }
-    notes.add("records have the id " + id + ", whose schema was deleted at the source");
+    notes.add("records have the id " + id + ", whose schema was deleted in the original registry");
   }
 
   private void add(List<SchemaVersion> versions, boolean needsSubjects, boolean isDryRun) {

@@ -254,7 +254,7 @@ public final class TargetTopics {
       return supported(source.configs());
     }
     notes.add(
-        "not copied: topic configs, which the source does not tell; the copies keep all records until you set their retention and cleanup.policy");
+        "not copied: topic configs, which the original cluster does not tell; the topics keep all records until you set their retention and cleanup.policy");
     return new TreeMap<>(
         Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"));
   }

@@ -127,12 +127,15 @@ class SecuredBrokerTest {
     as(admin, "ü \"x\\#y\r\n", "users add alice --write-config " + alice).done();
     String grant = "acls add --user alice --role producer,consumer --topic orders --group billing";
 
-    assertThat(administer(grant + " --dry-run").done()).endsWith("5 ACLs would be added");
+    assertThat(administer(grant + " --dry-run").done()).endsWith("6 ACLs would be added");
     assertThat(as(alice, "one\n", "produce orders").refused()).contains("lacks a permission");
-    assertThat(administer(grant).done()).endsWith("5 ACLs added");
+    assertThat(administer(grant).done()).endsWith("6 ACLs added");
     as(alice, "two\n", "produce orders").done();
 
     assertThat(as(alice, "", "consume orders --group billing").done()).containsExactly("two");
+    administer("acls add --user alice --role consumer --group mailers").done();
+    administer("queues set mailers").done();
+    assertThat(as(alice, "", "consume orders --queue mailers").done()).containsExactly("two");
     assertThat(as(alice, "", "consume secrets").refused()).contains("TOPIC_AUTHORIZATION_FAILED");
     assertThat(as(alice, "", "users list").refused()).contains("CLUSTER_AUTHORIZATION_FAILED");
     administer("users remove alice").done();

@@ -28,12 +28,14 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Names the services, holds and queues that need a topic's records, as far as the user may see
 /// them. Owned by one command or request.
 public final class TopicReaders {
+  private static final int COUNTED_OFFSETS_MAX = 100;
 
   private final BlockingAdmin admin;
   private final Topology.Topic topic;
@@ -187,6 +189,11 @@ public final class TopicReaders {
     return unfinished(waiting);
   }
 
+  /// The reason why readers may be unknown; empty if the user may read the topic's configs.
+  public List<String> ofUnknownConfigs() {
+    return ofUnknownConfigs;
+  }
+
   /// The groups and services, other than this group, that would get a new record.
   public SortedSet<String> otherThan(String group) {
     SortedSet<String> readers = new TreeSet<>();
@@ -313,7 +320,7 @@ public final class TopicReaders {
             TopicPartition partition = end.getKey();
             long from =
                 Math.max(starts.getOrDefault(partition, 0L), offsets.getOrDefault(partition, 0L));
-            count += hasRecord(partition, from, end.getValue()) ? end.getValue() - from : 0;
+            count += recordCount(partition, from, end.getValue());
           }
           if (count > 0) {
             reasons.add(
@@ -324,13 +331,24 @@ public final class TopicReaders {
     return reasons;
   }
 
-  /// Markers and aborted transactions are no unread records. A range that can't be read may have
-  /// some.
-  private boolean hasRecord(TopicPartition partition, long from, long until) {
+  /// Markers and aborted transactions are no unread records. A range that is long or can't be read
+  /// counts in full.
+  private long recordCount(TopicPartition partition, long from, long until) {
+    var count = new AtomicInteger();
+    // One record tells that a long range is not empty.
+    int countMax = until - from > COUNTED_OFFSETS_MAX ? 0 : COUNTED_OFFSETS_MAX;
     try {
-      return !new TopicScan(admin).range(partition, from, until, Long.MAX_VALUE, (_, _) -> false);
+      return new TopicScan(admin)
+              .range(
+                  partition,
+                  from,
+                  until,
+                  Long.MAX_VALUE,
+                  (_, _) -> count.incrementAndGet() <= countMax)
+          ? count.get()
+          : until - from;
     } catch (ToolFailure _) {
-      return true;
+      return Math.max(0, until - from);
     }
   }
 }

@@ -42,6 +42,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Lists a share group's dead letters, and sends them to their partitions again. Owned by one
@@ -147,7 +148,8 @@ public final class DeadLetters {
     return new Resent(run.sent, run.lost, run.foreign, run.refused, run.refusal);
   }
 
-  /// A line for each topic in which other groups or services would get the matching letters too.
+  /// A line for each topic in which other groups or services would or may get the matching letters
+  /// too.
   public List<String> otherReaders(DeadLetterFilter filter) {
     Set<String> targets = targetsOf(filter);
     Set<String> topics = new TreeSet<>();
@@ -163,7 +165,9 @@ public final class DeadLetters {
     List<String> lines = new ArrayList<>();
     for (String name : topics) {
       if (Lookups.topic(admin, name) instanceof Topology.Topic origin) {
-        Set<String> readers = new TopicReaders(admin, origin).otherThan(group);
+        var all = new TopicReaders(admin, origin);
+        lines.addAll(all.ofUnknownConfigs());
+        Set<String> readers = all.otherThan(group);
         if (!readers.isEmpty()) {
           lines.add(
               "%s would get the records of %s twice".formatted(String.join(", ", readers), name));
@@ -357,9 +361,11 @@ public final class DeadLetters {
     private int foreign;
     private int refused;
 
-    /// A queue that also delivers aborted records would repeat all those of a failed transaction.
-    private final int recordsMax =
-        QueueSettings.mayReadCommitted(admin, group) ? BATCH_RECORDS_MAX : 1;
+    /// A queue that also delivers aborted records repeats all those of a failed transaction. So a
+    /// record that its topic may refuse is sent alone, and so is each one after a refusal.
+    private final boolean readsAborted = !QueueSettings.mayReadCommitted(admin, group);
+
+    private final Map<String, RecordLimits> limits = new HashMap<>();
 
     private @Nullable String refusal;
 
@@ -389,10 +395,20 @@ public final class DeadLetters {
         lost++;
         return true;
       }
+      long size = BatchBuilder.recordBytesMax(again.key(), again.value(), again.headers());
+      boolean isAlone =
+          readsAborted
+              && (refused > 0
+                  || limits
+                      .computeIfAbsent(again.topic(), name -> RecordLimits.of(admin, name))
+                      .mayRefuse(again, size));
+      if (isAlone) {
+        flush();
+      }
       ids.add(letter.id());
       records.add(again);
-      bytes += BatchBuilder.recordBytesMax(again.key(), again.value(), again.headers());
-      if (records.size() == recordsMax || bytes > BATCH_BYTES_MAX) {
+      bytes += size;
+      if (isAlone || records.size() == BATCH_RECORDS_MAX || bytes > BATCH_BYTES_MAX) {
         flush();
       }
       return true;
@@ -415,7 +431,7 @@ public final class DeadLetters {
       bytes = 0;
     }
 
-    /// A record that its topic refuses aborts the transaction, which is then sent in halves.
+    /// A record that its topic refuses aborts the transaction, which is then sent in parts.
     private void send(TransactionSender sender, int from, int to) {
       List<ProducerRecord> all = new ArrayList<>(records.subList(from, to));
       for (String id : ids.subList(from, to)) {
@@ -432,6 +448,8 @@ public final class DeadLetters {
         sent += to - from;
       } else if (to - from == 1 || !RECORD_ERRORS.contains(refusals.getFirst().code())) {
         refuse(ids.get(from), refusals.getFirst());
+      } else if (readsAborted) {
+        IntStream.range(from, to).forEach(i -> send(sender, i, i + 1));
       } else {
         send(sender, from, (from + to) / 2);
         send(sender, (from + to) / 2, to);
