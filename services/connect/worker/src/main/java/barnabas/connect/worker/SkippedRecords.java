@@ -1,35 +1,28 @@
 package barnabas.connect.worker;
 
+import barnabas.process.RecordWindow;
+import java.util.Map;
+
 /// Tracks how many of a task's latest records were skipped or became dead letters. Owned by the
 /// thread of [ConnectorMonitor].
 final class SkippedRecords {
-  static final int WINDOW_RECORDS = 1_000;
+  private static final String READ = "read";
+  private static final String SKIPPED = "skipped";
 
-  /// Fewer bad records say nothing about a task's settings.
-  static final int SKIPPED_MIN = 3;
-
-  private Totals last = new Totals(0, 0);
-  private double read;
-  private double skipped;
+  private RecordWindow window = new RecordWindow(Map.of());
 
   /// The counts since the task started.
   record Totals(long read, long skipped) {}
 
   /// Returns whether most of the latest records were skipped.
   boolean observe(Totals now) {
-    if (now.read < last.read || now.skipped < last.skipped) {
+    Map<String, Long> totals = Map.of(READ, now.read, SKIPPED, now.skipped);
+    if (window.hasDecreased(totals)) {
       // The task has started again, perhaps with other settings.
-      last = new Totals(0, 0);
-      read = 0;
-      skipped = 0;
+      window = new RecordWindow(Map.of());
     }
-    if (!now.equals(last)) {
-      long added = now.read - last.read;
-      double kept = read == 0 ? 1 : Math.clamp((WINDOW_RECORDS - added) / read, 0, 1);
-      read = read * kept + added;
-      skipped = skipped * kept + (now.skipped - last.skipped);
-      last = now;
-    }
-    return skipped >= SKIPPED_MIN && 2 * skipped > read;
+    window.observe(totals, READ);
+    double skipped = window.count(SKIPPED);
+    return skipped >= RecordWindow.BAD_RECORDS_MIN && 2 * skipped > window.count(READ);
   }
 }
