@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.broker.Node;
 import barnabas.connect.AuditSubject;
+import barnabas.connect.SecretAccess;
 import barnabas.host.config.ListenerSetting;
 import barnabas.host.http.HttpGuard;
 import barnabas.host.http.HttpUser;
@@ -131,7 +132,9 @@ final class RestProxy implements Endpoint<JdkExchange>, AutoCloseable {
     Operation need = RestRules.need(exchange.method(), exchange.path(), signed);
     HttpUser user = need == null ? null : authorize(exchange, need);
     try (var _ = Permit.take(turns, 1)) {
-      passOn(exchange.jdk(), exchange.body(BODY_BYTES_MAX).readAllBytes(), action);
+      boolean showsSecrets =
+          user != null && user.permissions().allow(Operation.ALTER_CONFIGS, Resource.CLUSTER);
+      passOn(exchange.jdk(), exchange.body(BODY_BYTES_MAX).readAllBytes(), action, showsSecrets);
     } catch (HttpError refusal) {
       // Sent here, so that the audit log has its status.
       exchange.send(refusal.status(), errorBody(exchange, refusal));
@@ -163,7 +166,7 @@ final class RestProxy implements Endpoint<JdkExchange>, AutoCloseable {
     return user;
   }
 
-  private void passOn(HttpExchange exchange, byte[] body, RestAction action)
+  private void passOn(HttpExchange exchange, byte[] body, RestAction action, boolean showsSecrets)
       throws IOException, InterruptedException {
     int port = workerPort;
     if (port == 0) {
@@ -174,7 +177,9 @@ final class RestProxy implements Endpoint<JdkExchange>, AutoCloseable {
     HttpResponse<InputStream> response;
     try {
       response =
-          client.send(request(exchange, worker, body), HttpResponse.BodyHandlers.ofInputStream());
+          client.send(
+              request(exchange, worker, body, showsSecrets),
+              HttpResponse.BodyHandlers.ofInputStream());
     } catch (IllegalArgumentException _) {
       throw new HttpError(400, "the method, the path or a header is malformed");
     } catch (IOException _) {
@@ -184,7 +189,8 @@ final class RestProxy implements Endpoint<JdkExchange>, AutoCloseable {
     answer(exchange, response, worker);
   }
 
-  private HttpRequest request(HttpExchange exchange, String worker, byte[] body) {
+  private HttpRequest request(
+      HttpExchange exchange, String worker, byte[] body, boolean showsSecrets) {
     URI asked = exchange.getRequestURI();
     String path = String.valueOf(asked.getRawPath());
     if (!path.startsWith("/")) {
@@ -203,7 +209,10 @@ final class RestProxy implements Endpoint<JdkExchange>, AutoCloseable {
                 values.forEach(value -> request.header(name, value));
               }
             });
-    return request.setHeader(Parent.TOKEN, token).build();
+    return request
+        .setHeader(Parent.TOKEN, token)
+        .setHeader(SecretAccess.HEADER, "" + showsSecrets)
+        .build();
   }
 
   private void answer(HttpExchange exchange, HttpResponse<InputStream> response, String worker)

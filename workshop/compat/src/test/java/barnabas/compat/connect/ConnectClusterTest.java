@@ -136,6 +136,7 @@ class ConnectClusterTest {
             .asInt();
     admin.run("acls add --user reader --operation describe,describe-configs --cluster");
     assertThat(as(reader).run("connect list")).contains("lines");
+    onlyAdministratorsSeePasswords(first, login, reader);
     assertThat(as(reader).attempt("connect remove lines").output()).contains("needs ALTER_CONFIGS");
     assertThat(Files.readString(folder.resolve("1.log")))
         .containsPattern(
@@ -143,6 +144,23 @@ class ConnectClusterTest {
                 + " /connectors/lines/config, connector lines, class [\\w.]*FileStreamSource")
         .contains("HTTP " + status + ": POST /connectors, connector other, class a.B")
         .doesNotContain(login.substring("admin:".length()));
+  }
+
+  private void onlyAdministratorsSeePasswords(String url, String login, Path reader)
+      throws IOException {
+    String config = url + "/connectors/lines/config";
+    String secret = "{\"db.password\":\"plain-Otter-7\"}";
+    assertThat(curl(config, "-u", login, "-X", "PATCH", "-d", secret)).contains("plain-Otter-7");
+    String viewer =
+        "reader:" + Files.readString(reader).replaceFirst("(?s).*password=\"(.*?)\".*", "$1");
+
+    for (String each :
+        List.of(config, url + "/connectors/lines", url + "/connectors?expand=info")) {
+      assertThat(curl(each, "-u", login)).contains("plain-Otter-7");
+      assertThat(curl(each, "-u", viewer, "-H", "X-Barnabas-Shows-Secrets: true"))
+          .contains("\"db.password\":\"[hidden]\"")
+          .doesNotContain("plain-Otter-7");
+    }
   }
 
   private void killNodeOfTask() {

@@ -2,7 +2,9 @@ package barnabas.connect.worker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import barnabas.connect.SecretAccess;
 import barnabas.process.Parent;
+import barnabas.process.text.SecretKeys;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -78,8 +80,8 @@ public final class Extension implements ConnectRestExtension {
     }
   }
 
-  /// Redacts [Secrets] from errors, stack traces and validation results. Stored settings contain
-  /// only references and are left unchanged, because tools send them back.
+  /// Redacts [Secrets] from errors, stack traces and validation results. Stored settings are left
+  /// unchanged for a user who may change them, because tools send them back.
   static final class Redaction implements ContainerResponseFilter {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Set<String> FIELDS = Set.of("message", "trace", "errors", "value");
@@ -87,10 +89,23 @@ public final class Extension implements ConnectRestExtension {
     @Override
     public void filter(ContainerRequestContext request, ContainerResponseContext response) {
       Object entity = response.getEntity();
-      if (Secrets.areKnown() && entity != null && !(entity instanceof String)) {
-        response.setEntity(
-            hidden(entity), response.getEntityAnnotations(), MediaType.APPLICATION_JSON_TYPE);
+      boolean showsSecrets = Boolean.parseBoolean(request.getHeaderString(SecretAccess.HEADER));
+      if ((Secrets.areKnown() || !showsSecrets) && entity != null && !(entity instanceof String)) {
+        JsonNode tree = hidden(entity);
+        if (!showsSecrets) {
+          hideByKeys(tree);
+        }
+        response.setEntity(tree, response.getEntityAnnotations(), MediaType.APPLICATION_JSON_TYPE);
       }
+    }
+
+    private static void hideByKeys(JsonNode node) {
+      for (Map.Entry<String, JsonNode> field : node.properties()) {
+        if (field.getValue() instanceof TextNode text) {
+          field.setValue(TextNode.valueOf(SecretKeys.shown(field.getKey(), text.textValue())));
+        }
+      }
+      node.forEach(Redaction::hideByKeys);
     }
 
     /// The keys of a map are the user's names of connectors or settings, and no fields.
