@@ -70,6 +70,14 @@ public final class ConnectorDefaults {
         : null;
   }
 
+  /// Whether these are the settings of Debezium's JDBC sink.
+  public static boolean isJdbcSink(Map<String, String> settings) {
+    return settings
+        .getOrDefault("connector.class", "")
+        .strip()
+        .matches("(io\\.debezium\\.connector\\.jdbc\\.)?JdbcSink(Connector)?");
+  }
+
   private static SortedMap<String, String> missingFrom(
       Map<String, String> settings, boolean isOlder) {
     var defaults = new ConnectorDefaults(settings, isOlder);
@@ -122,9 +130,7 @@ public final class ConnectorDefaults {
   }
 
   private boolean appliesDeletions() {
-    return text("connector.class")
-            .matches("(io\\.debezium\\.connector\\.jdbc\\.)?JdbcSink(Connector)?")
-        && text("delete.enabled").equalsIgnoreCase("true");
+    return isJdbcSink(given) && text("delete.enabled").equalsIgnoreCase("true");
   }
 
   /// Only for a table that is named after its topic. Other topics or connectors may write to any
@@ -177,9 +183,11 @@ public final class ConnectorDefaults {
   private void reselectLargeValues() {
     if (!given.containsKey("post.processors")) {
       add("post.processors", "reselect");
-      add("reselect.type", "io.debezium.processors.reselect.ReselectColumnsPostProcessor");
+      add(
+          "post.processors.reselect.type",
+          "io.debezium.processors.reselect.ReselectColumnsPostProcessor");
       // Otherwise each NULL causes a query, and is replaced by a later value.
-      add("reselect.reselect.null.values", "false");
+      add("post.processors.reselect.reselect.null.values", "false");
     }
   }
 

@@ -37,6 +37,30 @@ final class PostgresSourceTest {
   private static final int EVENTS_COUNT = 600;
   private static final int KEYS_COUNT = 15;
 
+  private static final String KINDS =
+      """
+      CREATE TYPE mood AS ENUM ('sad');
+      CREATE TABLE kinds (id int PRIMARY KEY, small smallint, big bigint, single real,
+        double float8, fixed numeric(38,10), free numeric, price money, flag boolean, words text,
+        padded char(3), bytes bytea, uid uuid, document jsonb, day date, clock time,
+        moment timestamp, instant timestamptz, term interval, numbers int[], doubles float8[],
+        texts text[], address inet, mood mood, span int4range, bits bit(3));
+      ALTER TABLE kinds ALTER words SET STORAGE EXTERNAL;
+      INSERT INTO kinds VALUES
+        (1, -32768, -9223372036854775808, 'NaN', '-Infinity',
+          1234567890123456789012345678.0123456789, 1.5, -92233720368547758.08, false, 'ü😀 "NaN"',
+          'a', '\\x00ff', gen_random_uuid(), '{"a": 1.123456789012345678901234567890}',
+          '0001-01-01', '23:59:59.999999', '1969-12-31 23:59:59.999999', 'infinity',
+          '1 year 2 months -3 days 04:05:06.789012', '{1,NULL}', '{NaN,0,-0,Infinity}',
+          '{a,NULL,"NULL",""}', '10.0.0.1/8', 'sad', '[1,5)', '101'),
+        (2, 32767, 9223372036854775807, '-0', 5e-324, -0.0000000001, 0, 0, true, '', '', '', NULL,
+          '[null]', '1582-10-10', '00:00', '-infinity', '2024-03-31 02:30:00.123456+02', '0', '{}',
+          '{}', '{}', '::1', NULL, 'empty', '000');
+      INSERT INTO kinds (id) VALUES (3);
+      GRANT SELECT ON kinds TO debezium;
+      CREATE PUBLICATION kinds FOR TABLE kinds;
+      """;
+
   private static Shop shop;
   private static Broker broker;
   private static Cli cli;
@@ -181,6 +205,83 @@ final class PostgresSourceTest {
     cli.run("topics create split.public.people --partitions 3");
     assertThat(cli.attempt(again + " --set topic.prefix=split").output())
         .contains("skipped.operations=t");
+  }
+
+  @Test
+  void eachValueReachesTheSinksTableOrStopsATask() throws Exception {
+    shop.database.sql(KINDS);
+    Path source =
+        Files.writeString(
+            shop.folder.resolve("kinds.properties"),
+            Files.readString(shop.settings())
+                .replace("=shop", "=kinds")
+                .replace(".orders", ".kinds"));
+    Path sink =
+        Files.writeString(
+            shop.folder.resolve("copy.properties"),
+            """
+            topics=kinds.public.kinds
+            connection.url=jdbc:postgresql://127.0.0.1:%d/postgres
+            connection.username=postgres
+            connection.password=%s
+            collection.name.format=copies
+            insert.mode=upsert
+            primary.key.mode=record_key
+            delete.enabled=true
+            truncate.enabled=true
+            schema.evolution=basic
+            """
+                .formatted(shop.database.port(), shop.secret("password")));
+    cli.run("connect plugins add jdbc-sink");
+    cli.run("connect add postgres --file " + source);
+    cli.run("connect add jdbc-sink --name copy --file " + sink);
+    awaitEqualKinds();
+
+    shop.database.sql("UPDATE kinds SET id = id + 10");
+    awaitEqualKinds();
+
+    shop.database.sql("UPDATE kinds SET free = 1.123456789012345678901234567890");
+    awaitReason("copy", "make that column numeric, and set schema.evolution=none");
+    shop.database.sql("ALTER TABLE copies ALTER free TYPE numeric");
+    cli.run("connect set copy schema.evolution=none");
+    awaitEqualKinds();
+
+    shop.database.sql(
+        """
+        INSERT INTO kinds (id, words) VALUES (8, repeat('x', 9000));
+        BEGIN; UPDATE kinds SET small = 1 WHERE id = 8; DELETE FROM kinds WHERE id = 8; COMMIT;
+        """);
+    awaitReason("copy", "set REPLICA IDENTITY FULL");
+    cli.run("connect set copy errors.tolerance=all");
+    shop.database.sql("INSERT INTO kinds (id) VALUES (9)");
+    awaitEqualKinds();
+
+    shop.database.sql("UPDATE kinds SET free = 'NaN'");
+    awaitReason("kinds", "public.kinds.free");
+    cli.run("connect remove kinds");
+    assertThat(cli.run("connect remove copy")).contains("groups delete connect-copy");
+  }
+
+  /// The sink chooses other types for some columns, so its rows are cast to the source's types.
+  private static void awaitEqualKinds() {
+    String copies =
+        """
+        SELECT json_populate_record(NULL::kinds, to_json(c))::text FROM copies c ORDER BY id
+        """;
+    List<String> rows = shop.database.sql("SELECT k::text FROM kinds k ORDER BY id");
+    Scenarios.await(
+        "the sink's table to have " + rows,
+        RECOVERY_S,
+        () ->
+            !shop.database.sql("SELECT 1 FROM pg_tables WHERE tablename = 'copies'").isEmpty()
+                && shop.database.sql(copies).equals(rows));
+  }
+
+  private static void awaitReason(String connector, String reason) {
+    Scenarios.await(
+        connector + " to fail with: " + reason,
+        RECOVERY_S,
+        () -> cli.json("connect describe " + connector).get("reason").asText().contains(reason));
   }
 
   private static void addPeople(String name, String more) throws Exception {

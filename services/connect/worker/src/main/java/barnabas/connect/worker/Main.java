@@ -52,6 +52,7 @@ public final class Main {
     Extension.guardBy(parent.option(Parent.TOKEN));
     Connect<DistributedHerder> connect = new ConnectDistributed().startConnect(settings);
     DistributedHerder herder = connect.herder();
+    SinkSettings.readFrom(herder);
     var watch =
         new ConnectorMonitor(
             herder, new SinkLag(herder, settings), warnings, new References(settings), parent);

@@ -50,6 +50,10 @@ final class WorkerSettings {
     boolean declared = !given.containsKey("plugin.path") && !Discovery.needsAScan(folders);
     settings.put("plugin.discovery", declared ? "service_load" : "hybrid_warn");
     settings.putAll(given);
+    for (String converter : List.of("key.converter", "value.converter")) {
+      settings.replace(
+          converter, JsonConverter.class.getName(), ExactJsonConverter.class.getName());
+    }
     // The broker listens, and passes requests on.
     settings.keySet().removeIf(key -> key.startsWith("admin.listeners"));
     settings.put("listeners", "http://127.0.0.1:0");
@@ -72,8 +76,8 @@ final class WorkerSettings {
               settings.put(kind + ".storage.topic", group + end);
               settings.put(kind + ".storage.replication.factor", "-1");
             });
-    settings.put("key.converter", JsonConverter.class.getName());
-    settings.put("value.converter", JsonConverter.class.getName());
+    settings.put("key.converter", ExactJsonConverter.class.getName());
+    settings.put("value.converter", ExactJsonConverter.class.getName());
     settings.put("key.converter." + ConnectorDefaults.REPLACE_NULL, "false");
     settings.put("value.converter." + ConnectorDefaults.REPLACE_NULL, "false");
     settings.put("exactly.once.source.support", "enabled");

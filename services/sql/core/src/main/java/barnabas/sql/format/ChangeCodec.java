@@ -1,5 +1,6 @@
 package barnabas.sql.format;
 
+import barnabas.process.text.UnavailableValues;
 import barnabas.sql.type.Field;
 import barnabas.sql.type.Language;
 import barnabas.sql.type.SqlRefusal;

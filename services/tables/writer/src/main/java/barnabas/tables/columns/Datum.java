@@ -1,6 +1,6 @@
 package barnabas.tables.columns;
 
-import barnabas.sql.format.UnavailableValues;
+import barnabas.process.text.UnavailableValues;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.math.BigDecimal;

@@ -1,4 +1,4 @@
-package barnabas.sql.format;
+package barnabas.process.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// Recognizes the placeholders with which Debezium replaces a large value that an update has not
 /// changed.
 public final class UnavailableValues {
+  /// The longest text that is a placeholder, as that of a `hstore`.
+  public static final int LETTERS_MAX = 64;
+
   private static final String TEXT = "__debezium_unavailable_value";
   private static final byte[] BYTES = TEXT.getBytes(UTF_8);
   private static final String AS_UUID = UUID.nameUUIDFromBytes(BYTES).toString();
