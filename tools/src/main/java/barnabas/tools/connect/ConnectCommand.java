@@ -105,7 +105,8 @@ public record ConnectCommand(Terminal terminal) {
     try (var workers = new ConnectWorkers(here, terminal)) {
       ConnectRest rest = workers.any();
       String path = ConnectRest.path(name);
-      List<String> leftovers = ConnectorLeftovers.of(rest.get(path + "/config").texts());
+      List<String> leftovers =
+          ConnectorLeftovers.of(rest.get(path + "/config").texts(), name, !reset);
       if (reset && !here.dryRun) {
         rest.send("PUT", path + "/stop", null);
         ConnectorStateWait.settled(workers, name, "RUNNING", "PAUSED");

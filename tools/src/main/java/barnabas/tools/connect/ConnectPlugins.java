@@ -82,11 +82,12 @@ record ConnectPlugins(ConnectWorkers workers, Terminal terminal) {
           "to check the settings, the dry run would have to replace the libraries of %s, which connectors may use; './barnabas connect plugins add' does that"
               .formatted(wanted.main()));
     } else if (dryRun) {
-      terminal.message(
-          "connect: only the plugin can check its settings, so this dry run installs it, which restarts the workers. It stays until './barnabas connect plugins remove %s'"
+      throw new ToolFailure(
+          "only the plugin can check its settings, and a dry run installs nothing; first run './barnabas connect plugins add' for %s"
               .formatted(wanted.main()));
     }
     if (isNew) {
+      awaitSnapshots();
       terminal.message("connect: installing " + plugin);
       alter(plugin, true);
     }
@@ -120,6 +121,7 @@ record ConnectPlugins(ConnectWorkers workers, Terminal terminal) {
     if (workers.admin().isDryRun()) {
       return;
     }
+    awaitSnapshots();
     listed.forEach(plugin -> alter(plugin, false));
     workers.awaitAll(
         "the workers drop it",
@@ -127,6 +129,25 @@ record ConnectPlugins(ConnectWorkers workers, Terminal terminal) {
         one ->
             !one.is(ServiceState.STARTING)
                 && listed.stream().allMatch(plugin -> of(one, plugin).isEmpty()));
+  }
+
+  /// A change of the plugins restarts the workers, and Debezium would begin its snapshot again.
+  private void awaitSnapshots() {
+    List<String> names = snapshots();
+    if (names.isEmpty()) {
+      return;
+    }
+    terminal.message(
+        "connect: this restarts the workers, so it waits for the snapshot of %s; './barnabas connect pause' ends the wait"
+            .formatted(String.join(", ", names)));
+    workers.await("a snapshot runs", Long.MAX_VALUE, () -> snapshots().isEmpty() ? true : null);
+  }
+
+  private List<String> snapshots() {
+    return ConnectorStatus.all(workers.answering()).stream()
+        .filter(ConnectorStatus::takesSnapshot)
+        .map(ConnectorStatus::name)
+        .toList();
   }
 
   private static String fault(List<Worker> all, String plugin) {

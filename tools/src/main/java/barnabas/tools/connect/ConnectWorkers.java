@@ -86,6 +86,11 @@ final class ConnectWorkers implements AutoCloseable {
         });
   }
 
+  /// The REST APIs of the workers that run at this moment.
+  List<ConnectRest> answering() {
+    return enabled().stream().filter(this::answers).map(this::rest).toList();
+  }
+
   /// The REST API of one worker.
   ConnectRest any() {
     List<ConnectRest> running = running();

@@ -10,7 +10,15 @@ final class ConnectorLeftovers {
   /// A line for each leftover. The tools can't drop a slot: only the workers have the password.
   ///
   /// @param settings of the connector
-  static List<String> of(Map<String, String> settings) {
+  static List<String> of(Map<String, String> settings, String name, boolean keepsOffsets) {
+    if (keepsOffsets
+        && (settings.containsKey("topics") || settings.containsKey("topics.regex"))
+        && !settings.getOrDefault(ConnectorSettings.CLASS, "").contains("Mirror")) {
+      String group = settings.getOrDefault("consumer.override.group.id", "connect-" + name);
+      return List.of(
+          "the group %s keeps the sink's offsets for 'add --resume', and its unread records may be kept too; if the sink is gone for good, run './barnabas groups delete %s'"
+              .formatted(group, group));
+    }
     String type = settings.getOrDefault(ConnectorSettings.CLASS, "");
     if (!type.matches("(io\\.debezium\\.connector\\.postgresql\\.)?Postgres(Connector)?")
         || Boolean.parseBoolean(settings.get("slot.drop.on.stop"))) {

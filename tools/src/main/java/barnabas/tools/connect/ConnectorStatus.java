@@ -65,6 +65,11 @@ record ConnectorStatus(List<JsonValue> reports) {
         .orElse(null);
   }
 
+  boolean takesSnapshot() {
+    return state().equals(RUNNING)
+        && reports.stream().anyMatch(report -> report.at("takesSnapshot").text().equals("true"));
+  }
+
   /// The connector, and then its tasks.
   List<Part> parts() {
     return reports.getFirst().at("parts").elements().stream().map(this::part).toList();

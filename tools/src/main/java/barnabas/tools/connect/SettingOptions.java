@@ -30,8 +30,7 @@ final class SettingOptions {
 
   @Option(
       names = "--dry-run",
-      description =
-          "Only checks the settings, and prints them. A plugin that is missing is installed for that.")
+      description = "Only checks the settings, and prints them. The plugin must be installed.")
   boolean dryRun;
 
   SortedMap<String, String> given(Terminal terminal) {

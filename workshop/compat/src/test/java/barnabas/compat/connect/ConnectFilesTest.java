@@ -43,6 +43,8 @@ public class ConnectFilesTest {
       cli = Cli.of(broker);
       ProcessHandle process = ProcessHandle.of(broker.node().pid()).orElseThrow();
       assertThat(cli.run("connect list")).isEqualTo("there are no connectors\n");
+      assertThat(cli.attempt("connect add file-source --dry-run").output())
+          .contains("a dry run installs nothing");
       assertThat(process.children()).isEmpty();
 
       aSourceStartsByOneCommand();
@@ -108,6 +110,14 @@ public class ConnectFilesTest {
             "file=" + out());
     assertThat(added.code()).isOne();
     assertThat(added.output()).contains("it has failed", "Couldn't find or create file");
+
+    // As in a status topic that was copied from another cluster.
+    cli.runWithInput(
+        "status-task-out-0\t{\"state\":\"RUNNING\",\"worker_id\":\"old:1\",\"generation\":999}\n",
+        "produce barnabas-connect-status --fields key,value");
+    Scenarios.await(
+        "the task's own status",
+        () -> cli.run("connect describe out").contains("Couldn't find or create file"));
 
     Files.createDirectory(out().getParent());
 

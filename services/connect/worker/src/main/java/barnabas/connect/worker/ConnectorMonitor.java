@@ -38,6 +38,7 @@ final class ConnectorMonitor {
   private final References references;
   private final Parent parent;
   private final Reporter reporter;
+  private final ForeignStatuses foreign;
   private final String worker;
   private final long startedNanos = System.nanoTime();
   private final ScheduledExecutorService thread = thread("watch");
@@ -56,6 +57,7 @@ final class ConnectorMonitor {
     this.warnings = warnings;
     this.references = references;
     this.parent = parent;
+    this.foreign = new ForeignStatuses(herder);
     this.worker = herder.connectMetrics().workerId();
     this.reporter = new Reporter(parent::send, worker);
   }
@@ -114,7 +116,8 @@ final class ConnectorMonitor {
         parts,
         backlog == null ? null : backlog.lag(),
         TaskMeters.lagMs(info.config()),
-        backlog == null ? null : backlog.deadLetters());
+        backlog == null ? null : backlog.deadLetters(),
+        TaskMeters.takesSnapshot(info.config()));
   }
 
   private Part part(
@@ -156,6 +159,7 @@ final class ConnectorMonitor {
             .filter(id -> id.task() == Part.CONNECTOR)
             .map(ConnectorTaskId::connector)
             .toList();
+    foreign.poll();
     forgetPastWarnings(reports);
     reporter.report(reports, nowMs());
   }

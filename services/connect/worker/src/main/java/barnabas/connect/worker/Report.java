@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param lag the records that a sink has not committed yet
 /// @param lagMs the delay from the database commit to Debezium's read of the last change
 /// @param deadLetters the records in a sink's dead-letter topic
+/// @param takesSnapshot whether a restart would make Debezium begin its snapshot again
 public record Report(
     String name,
     String type,
@@ -19,7 +20,8 @@ public record Report(
     List<Part> parts,
     @Nullable Long lag,
     @Nullable Long lagMs,
-    @Nullable Long deadLetters) {
+    @Nullable Long deadLetters,
+    boolean takesSnapshot) {
 
   /// A connector or one of its tasks.
   ///

@@ -51,6 +51,21 @@ final class TaskMeters {
 
   /// Null unless these are the settings of a Debezium source that has read a change here.
   static @Nullable Long lagMs(Map<String, String> settings) {
+    return ofDebezium(settings, "streaming", "MilliSecondsBehindSource") instanceof Long ms
+            && ms >= 0
+        ? ms
+        : null;
+  }
+
+  /// Whether these are the settings of a Debezium source whose snapshot runs here. An incremental
+  /// snapshot has the same metric, but continues after a restart.
+  static boolean takesSnapshot(Map<String, String> settings) {
+    return Boolean.TRUE.equals(ofDebezium(settings, "snapshot", "SnapshotRunning"))
+        && !Boolean.TRUE.equals(ofDebezium(settings, "streaming", "Connected"));
+  }
+
+  private static @Nullable Object ofDebezium(
+      Map<String, String> settings, String context, String attribute) {
     String prefix = settings.getOrDefault("topic.prefix", "");
     if (!prefix.matches("[\\w.-]+")) {
       return null;
@@ -59,13 +74,10 @@ final class TaskMeters {
     try {
       var names =
           new ObjectName(
-              "debezium.*:type=connector-metrics,context=streaming,server=" + prefix + ",*");
-      for (ObjectName name : beans.queryNames(names, null)) {
-        if (beans.getAttribute(name, "MilliSecondsBehindSource") instanceof Long ms && ms >= 0) {
-          return ms;
-        }
-      }
-      return null;
+              "debezium.*:type=connector-metrics,context=%s,server=%s,*"
+                  .formatted(context, prefix));
+      ObjectName name = beans.queryNames(names, null).stream().findFirst().orElse(null);
+      return name == null ? null : beans.getAttribute(name, attribute);
     } catch (JMException _) {
       // Its task has just ended.
       return null;

@@ -44,6 +44,6 @@ class ReporterTest {
 
   private static List<Report> sink(String worker, long records, long lag, long deadLetters) {
     var task = new Part(0, "RUNNING", worker, null, records, 0, 0);
-    return List.of(new Report("s", "sink", "1", List.of(task), lag, null, deadLetters));
+    return List.of(new Report("s", "sink", "1", List.of(task), lag, null, deadLetters, false));
   }
 }
