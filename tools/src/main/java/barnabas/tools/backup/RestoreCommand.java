@@ -59,8 +59,6 @@ import picocli.CommandLine.Option;
       "  ./barnabas restore s3://backups/main --topics orders --prefix old- --until 2h"
     })
 public final class RestoreCommand implements Callable<Integer> {
-  private static final String CONNECT_STATUS = "barnabas-connect-status";
-
   private final Terminal terminal;
 
   @Mixin RepositoryOptions place = new RepositoryOptions();
@@ -383,8 +381,7 @@ public final class RestoreCommand implements Callable<Integer> {
     SortedMap<String, Manifest.StoredTopic> wanted = new TreeMap<>();
     for (Manifest.StoredTopic topic : manifest.ordinaryTopics()) {
       String name = topic.definition().name();
-      // Connect would take the old cluster's RUNNING for newer than its own tasks' failures.
-      if (selection.has(name) && !name.equals(CONNECT_STATUS)) {
+      if (selection.has(name)) {
         boolean isOfService = InternalTopic.isOfService(name) || name.equals(TargetTopics.SCHEMAS);
         TopicDefinition changed =
             topic.definition().changed(prefix + name, isOfService ? Map.of() : configs);

@@ -79,20 +79,6 @@ class SafeCopiesTest extends TieredClusters {
   }
 
   @Test
-  void aRestoreLeavesOutTheStatusOfTheOldClustersConnectors() throws Exception {
-    TestCluster source = start("old", 1);
-    source.run("topics create barnabas-connect-status barnabas-connect-offsets").done();
-    source.run("backup " + folder.resolve("backups")).done();
-    TestCluster target = start("new", 1);
-
-    target.run("restore " + folder.resolve("backups")).done();
-
-    assertThat(target.endpoint().describe().topics())
-        .containsKey("barnabas-connect-offsets")
-        .doesNotContainKey("barnabas-connect-status");
-  }
-
-  @Test
   void aCopyKeepsItsAclsOrIsRefused() throws Exception {
     String[] secured = {
       "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
