@@ -240,7 +240,7 @@ final class PostgresSourceTest {
     shop.database.sql("UPDATE kinds SET id = id + 10");
     awaitEqualKinds();
 
-    shop.database.sql("UPDATE kinds SET free = 1.123456789012345678901234567890");
+    shop.database.sql("UPDATE kinds SET free = 1.123456789012345678901234567891");
     awaitReason("copy", "make that column numeric, and set schema.evolution=none");
     shop.database.sql("ALTER TABLE copies ALTER free TYPE numeric");
     cli.run("connect set copy schema.evolution=none");
