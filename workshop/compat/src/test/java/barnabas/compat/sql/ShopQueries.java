@@ -160,11 +160,11 @@ final class ShopQueries {
                     (kind, sum) -> row(kind, number(sum, 0)))),
         windowed(
             "hopping",
-            "HOPPING (SIZE 30 SECONDS, ADVANCE BY 10 SECONDS, GRACE PERIOD 60 SECONDS) GROUP BY usr",
+            "HOPPING (SIZE 30 SECONDS, ADVANCE BY 10 SECONDS, GRACE PERIOD 60 SECONDS) WHERE usr IS NOT NULL GROUP BY usr",
             in -> in.groupByKey().windowedBy(TUMBLING.advanceBy(seconds(10))).count()),
         windowed(
             "finals",
-            "TUMBLING (SIZE 30 SECONDS, GRACE PERIOD 60 SECONDS) GROUP BY usr EMIT FINAL",
+            "TUMBLING (SIZE 30 SECONDS, GRACE PERIOD 60 SECONDS) WHERE usr IS NOT NULL GROUP BY usr EMIT FINAL",
             in ->
                 in.groupByKey(Grouped.with(Serdes.String(), Serdes.String()))
                     .windowedBy(TUMBLING)
@@ -172,7 +172,7 @@ final class ShopQueries {
                     .suppress(Suppressed.untilWindowCloses(Suppressed.BufferConfig.unbounded()))),
         windowed(
             "sessions",
-            "SESSION (4 SECONDS, GRACE PERIOD 60 SECONDS) GROUP BY usr",
+            "SESSION (4 SECONDS, GRACE PERIOD 60 SECONDS) WHERE usr IS NOT NULL GROUP BY usr",
             in ->
                 in.groupByKey()
                     .windowedBy(SessionWindows.ofInactivityGapAndGrace(seconds(4), GRACE))
