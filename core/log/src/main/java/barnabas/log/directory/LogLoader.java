@@ -99,8 +99,7 @@ final class LogLoader implements LogStorage {
   void createFolder(LogId log, LogSummary summary, Outcome<RecoveredLog> outcome) {
     Consumer<ByteBuffer> create =
         batches ->
-            creations.add(
-                new LogCreation(log, summary.journalFloor(), batches), registry.watching(outcome));
+            creations.add(LogCreation.ofSmall(log, summary, batches), registry.watching(outcome));
     if (summary.sizeBytes() == 0) {
       create.accept(Reader.NO_BYTES);
     } else {

@@ -98,6 +98,23 @@ public record LogSummary(
         && found.lastEpochOffset == lastEpochOffset;
   }
 
+  /// Writes the first and the last leader epoch into the batches of this small log, up to the first
+  /// damaged batch. The CRC does not cover an epoch, and a small log has no epoch file.
+  public void restoreEpochs(ByteBuffer batches) {
+    long offset = 0;
+    for (RecordBatch batch : RecordBatches.in(batches)) {
+      if (offset >= endOffset() || !isSound(batch) || batch.baseOffset() != offset) {
+        return;
+      }
+      if (offset >= lastEpochOffset) {
+        batch.assign(offset, lastEpoch);
+      } else if (offset == 0) {
+        batch.assign(offset, firstEpoch);
+      }
+      offset = batch.nextOffset();
+    }
+  }
+
   /// The first and the last leader epoch, without those between them.
   public EpochHistory epochs() {
     EpochHistory epochs = new EpochHistory(List.of());

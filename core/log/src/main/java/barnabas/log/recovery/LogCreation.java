@@ -6,6 +6,7 @@ import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogMetadata;
+import barnabas.log.file.LogSummary;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentExtent;
@@ -26,6 +27,12 @@ import java.util.List;
 public record LogCreation(LogId log, long journalFloor, ByteBuffer batches) {
   public LogCreation(LogId log, long journalFloor) {
     this(log, journalFloor, Reader.NO_BYTES);
+  }
+
+  /// The creation of a small log's folder, from the batches of its cell.
+  public static LogCreation ofSmall(LogId log, LogSummary summary, ByteBuffer batches) {
+    summary.restoreEpochs(batches);
+    return new LogCreation(log, summary.journalFloor(), batches);
   }
 
   /// Durably creates all these logs or none, with shared syncs. Runs in a disk task.

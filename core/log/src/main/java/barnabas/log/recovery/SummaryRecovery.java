@@ -287,7 +287,7 @@ final class SummaryRecovery {
         && !withLostFrames.contains(number)) {
       change(number, new Slot(slot.log(), after, false), batches.limit((int) after.sizeBytes()));
     } else {
-      LogCreation.run(folder, List.of(new LogCreation(slot.log(), before.journalFloor(), batches)));
+      LogCreation.run(folder, List.of(LogCreation.ofSmall(slot.log(), before, batches)));
       change(number, new Slot(slot.log(), before, true), null);
       unpacked.put(slot.log(), durableEnd);
     }

@@ -13,6 +13,8 @@ import barnabas.log.file.PurgedFile;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.readiness.Need;
 import barnabas.log.recovery.LogInspection;
+import barnabas.record.RecordBatch;
+import barnabas.record.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -62,6 +64,25 @@ class SummaryDamageTest extends UnloadFixture {
     assertThat(w.read(0, 1 << 20, 2, true)).isInstanceOf(ReadResult.Refused.class);
     assertThat(w.records(1, 1 << 20)).containsExactly("1=b");
     assertThat(append("c")).isEqualTo(2);
+  }
+
+  /// The epochs are 0, 2 and 4. The flipped bit leaves them in ascending order.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void aSmallLogsFirstAndLastEpochAreRestoredFromItsSlot(int damaged) throws IOException {
+    crowdedWith();
+    for (int offset = 0; offset < 3; offset++) {
+      append(LogWorld.batch(offset, 2 * offset, w.node.wallMs(), "a"));
+    }
+    int batchBytes = LogWorld.batch(0, 0, 0, "a").sizeInBytes();
+    w.stop();
+    w.node.kill();
+    w.medium().flipBit(SummaryFile.SMALL_LOGS, FIRST_BATCH + damaged * batchBytes + 15, 0);
+    w.restart();
+
+    assertThat(RecordBatches.in(w.bytes(w.read(0, 1 << 20, 3, true))))
+        .extracting(RecordBatch::partitionLeaderEpoch)
+        .containsExactly(0, 2, 4);
   }
 
   @Test
