@@ -137,6 +137,11 @@ final class RowMapper {
     }
   }
 
+  /// A mapper that gives the same keys, decodes no more than these need, and blocks nothing.
+  RowMapper forKeys() {
+    return new RowMapper(mode, mode == Layout.Mode.CHANGES, reader, keys, Losses.ignored());
+  }
+
   /// The following rows get these columns, as far as they fit.
   void useColumns(org.apache.iceberg.Schema schema, int lastId) {
     columns = schema;

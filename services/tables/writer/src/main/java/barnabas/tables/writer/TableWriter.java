@@ -310,13 +310,9 @@ final class TableWriter implements AutoCloseable {
     Upserts upserts =
         hasKeys ? new Upserts(table, index, wasAtEnd, () -> requireKnownOrder(losses)) : null;
     if (upserts != null && !from.behindSince().isEmpty()) {
-      var keysOnly =
-          new RowMapper(
-              layout.mode(), layout.mode() == Layout.Mode.CHANGES, reader, keys, Losses.ignored());
+      Function<Position, TopicReader> readers = upTo(begin, config, bounds);
       upserts.recallDeletions(
-          target ->
-              new ReadKeys(begin, keysOnly, target)
-                  .readSince(from.behindSince(), upTo(begin, config, bounds)));
+          to -> new ReadKeys(begin, mapper.forKeys(), to).readSince(from.behindSince(), readers));
     }
     KeySchemaIds keyIds =
         layout.mode() == Layout.Mode.UPSERT ? new KeySchemaIds(table, reader, losses) : null;
