@@ -1,5 +1,6 @@
 package barnabas.console.api;
 
+import barnabas.admin.queues.ChangeTopics;
 import barnabas.admin.queues.DeadLetterTopic;
 import barnabas.admin.queues.SinkDefaults;
 import barnabas.client.NodeAdmin;
@@ -51,7 +52,8 @@ record ConnectRoutes(ServiceClient services) {
   /// They include `connector.class`.
   ///
   /// @param deadLetters for a sink: whether to add the dead-letter settings of `connect add`
-  /// @param force whether a new connector continues at the offsets of a removed one of its name
+  /// @param force whether a new connector continues at the offsets of a removed one of its name,
+  ///   and may write a snapshot into topics that have records
   record ConnectorSettings(
       Map<String, String> settings, @Nullable Boolean deadLetters, @Nullable Boolean force) {}
 
@@ -151,8 +153,18 @@ record ConnectRoutes(ServiceClient services) {
     if (Boolean.TRUE.equals(given.deadLetters)) {
       SinkDefaults.addDeadLetters(settings, name);
     }
-    if (stored.isEmpty() && ConnectorDefaults.undecided(settings) instanceof String reason) {
+    if (ConnectorDefaults.undecided(settings, stored) instanceof String reason) {
       throw ApiError.invalid("Refused: " + reason + ".");
+    }
+    if (stored.isEmpty() && ConnectorDefaults.isDebeziumSource(settings)) {
+      var topics = new ChangeTopics(call.admin(), settings);
+      if (ConnectorDefaults.addsTruncates(settings)
+          && topics.whyNoTruncates() instanceof String reason) {
+        throw ApiError.invalid("Refused: " + reason + ".");
+      }
+      if (!Boolean.TRUE.equals(given.force) && topics.whyStaleRows() instanceof String reason) {
+        throw ApiError.needsForce(List.of(reason));
+      }
     }
     DeadLetterTopic.create(call.admin(), settings, stored);
     if (stored.isEmpty() && !Boolean.TRUE.equals(given.force)) {

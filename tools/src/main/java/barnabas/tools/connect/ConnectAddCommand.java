@@ -1,8 +1,10 @@
 package barnabas.tools.connect;
 
+import barnabas.admin.queues.ChangeTopics;
 import barnabas.admin.queues.DeadLetterTopic;
 import barnabas.admin.queues.SinkDefaults;
 import barnabas.admin.text.ToolFailure;
+import barnabas.connect.ConnectorDefaults;
 import barnabas.connect.Plugin;
 import barnabas.tools.connect.ConnectPlugins.ConnectorClass;
 import barnabas.tools.connection.ConnectionOptions;
@@ -113,12 +115,12 @@ public final class ConnectAddCommand implements Runnable {
         settings.putIfAbsent("poll.interval.ms", "50");
       }
       boolean stores = options.check(rest, settings, Map.of(), terminal);
-      if (chosen.type().equals("source") && chosen.name().startsWith("io.debezium.")) {
-        var topics = new ChangeTopics(workers.admin(), settings);
-        topics.requireOrderedTruncates();
-        if (!resume && !allowsStaleRows) {
-          topics.requireNoEarlierRows();
-        }
+      if (ConnectorDefaults.addsTruncates(settings)
+          && new ChangeTopics(workers.admin(), settings).whyNoTruncates() instanceof String why) {
+        throw new ToolFailure(why + "; nothing was changed");
+      }
+      if (!resume) {
+        requireNoStaleRows(workers, settings);
       }
       if (stores) {
         DeadLetterTopic.create(workers.admin(), settings, Map.of());
@@ -128,31 +130,35 @@ public final class ConnectAddCommand implements Runnable {
     }
   }
 
+  private void requireNoStaleRows(ConnectWorkers workers, Map<String, String> settings) {
+    if (!allowsStaleRows
+        && ConnectorDefaults.isDebeziumSource(settings)
+        && new ChangeTopics(workers.admin(), settings).whyStaleRows() instanceof String why) {
+      throw new ToolFailure(
+          why
+              + "; give --resume with the earlier source's name, use another topic.prefix, empty the topic and its copies, or give --allow-stale-rows; nothing was changed");
+    }
+  }
+
   /// Connect shows offsets only for a connector that exists, so the connector is created stopped.
   private void create(ConnectWorkers workers, String connector, Map<String, String> settings) {
     ConnectRest rest = workers.any();
     rest.send(
         "POST",
         "/connectors",
-        Map.of(
-            "name",
-            connector,
-            "config",
-            settings,
-            "initial_state",
-            resume ? "RUNNING" : "STOPPED"));
-    if (resume) {
-      return;
-    }
+        Map.of("name", connector, "config", settings, "initial_state", "STOPPED"));
     String path = ConnectRest.path(connector.strip());
     try {
-      if (!rest.get(path + "/offsets").at("offsets").elements().isEmpty()) {
-        if (!resetOffsets) {
-          throw new ToolFailure(
-              "a removed connector named %s has left offsets, and this one would skip the records before them; give --resume, --reset-offsets or another --name"
-                  .formatted(connector));
+      if (rest.get(path + "/offsets").at("offsets").elements().isEmpty()) {
+        if (resume) {
+          requireNoStaleRows(workers, settings);
         }
+      } else if (resetOffsets) {
         rest.send("DELETE", path + "/offsets", null);
+      } else if (!resume) {
+        throw new ToolFailure(
+            "a removed connector named %s has left offsets, and this one would skip the records before them; give --resume, --reset-offsets or another --name"
+                .formatted(connector));
       }
     } catch (ToolFailure e) {
       rest.send("DELETE", path, null);

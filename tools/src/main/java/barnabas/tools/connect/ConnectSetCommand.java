@@ -2,6 +2,7 @@ package barnabas.tools.connect;
 
 import barnabas.admin.queues.DeadLetterTopic;
 import barnabas.admin.text.ToolFailure;
+import barnabas.connect.ConnectorDefaults;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ public final class ConnectSetCommand implements Runnable {
           throw new ToolFailure(name + " has no setting " + key);
         }
       }
-      all.putAll(changes);
+      all = ConnectorDefaults.changed(all, changes);
       all.put(ConnectorSettings.NAME, name);
       if (!options.dryRun) {
         DeadLetterTopic.create(workers.admin(), all, stored);

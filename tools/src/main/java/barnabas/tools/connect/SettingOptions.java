@@ -68,7 +68,7 @@ final class SettingOptions {
   boolean check(
       ConnectRest rest, Map<String, String> all, Map<String, String> stored, Terminal terminal) {
     ConnectorSettings.check(rest, all, terminal);
-    if (stored.isEmpty() && ConnectorDefaults.undecided(all) instanceof String reason) {
+    if (ConnectorDefaults.undecided(all, stored) instanceof String reason) {
       throw new ToolFailure(reason);
     }
     if (dryRun) {

@@ -1,4 +1,4 @@
-/// The state of queues, which are share groups, and their dead letters.
+/// The state of queues, which are share groups, their dead letters, and connectors' topics.
 ///
 /// Start with [QueueReport].
 @org.jspecify.annotations.NullMarked

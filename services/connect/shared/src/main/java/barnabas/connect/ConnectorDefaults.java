@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ public final class ConnectorDefaults {
 
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
   private static final String TOPICS = "topic.creation.default.";
+  private static final String PARTITIONS = TOPICS + "partitions";
 
   private static final String SKIPPED = "skipped.operations";
   private static final String INTERVALS = "interval.handling.mode";
@@ -47,13 +49,10 @@ public final class ConnectorDefaults {
   /// @param stored the connector's present settings; empty for a new connector
   public static SortedMap<String, String> complete(
       Map<String, String> asked, Map<String, String> stored) {
-    List<String> added = List.of(stored.getOrDefault(ADDED, "").split(",", -1));
     SortedMap<String, String> all = new TreeMap<>(asked);
-    if (all.remove(ADDED) != null) {
-      added.forEach(key -> all.remove(key, stored.get(key)));
-    }
-    SortedMap<String, String> missing =
-        missingFrom(all, !stored.isEmpty() && Collections.disjoint(added, OF_NEW_SOURCES));
+    all.remove(ADDED);
+    added(asked).forEach(key -> all.remove(key, stored.get(key)));
+    SortedMap<String, String> missing = missingFrom(all, isOlder(stored));
     all.putAll(missing);
     if (!missing.isEmpty()) {
       all.put(ADDED, String.join(",", missing.keySet()));
@@ -61,13 +60,56 @@ public final class ConnectorDefaults {
     return all;
   }
 
-  /// Why these settings need the user's decision; null if they don't.
-  public static @Nullable String undecided(Map<String, String> settings) {
-    var defaults = new ConnectorDefaults(complete(settings, Map.of()), false);
-    return defaults.appliesDeletions() && !defaults.given.containsKey(TRUNCATE)
-        ? "a TRUNCATE of the source would either leave its rows in the sink's table, or delete those of other sources too; set %s=true if only one source table is written to it, and false otherwise"
-            .formatted(TRUNCATE)
+  /// The stored settings with the user's changes. A changed setting is the user's own from then on,
+  /// even if its value is that of the default.
+  public static SortedMap<String, String> changed(
+      Map<String, String> stored, Map<String, String> changes) {
+    SortedMap<String, String> all = new TreeMap<>(stored);
+    all.putAll(changes);
+    all.computeIfPresent(
+        ADDED,
+        (_, _) ->
+            added(stored).stream()
+                .filter(key -> !changes.containsKey(key))
+                .collect(Collectors.joining(",")));
+    return all;
+  }
+
+  /// Why a request needs the user's decision; null if it doesn't, or if the connector already runs
+  /// without that decision.
+  ///
+  /// @param stored the connector's present settings; empty for a new connector
+  public static @Nullable String undecided(Map<String, String> asked, Map<String, String> stored) {
+    return new ConnectorDefaults(complete(stored, stored), false).openQuestion() == null
+        ? new ConnectorDefaults(complete(asked, stored), false).openQuestion()
         : null;
+  }
+
+  private @Nullable String openQuestion() {
+    if (appliesDeletions() && !given.containsKey(TRUNCATE)) {
+      return "a TRUNCATE of the source would either leave its rows in the sink's table, or delete those of other sources too; set %s=true if only one source table is written to it, and false otherwise"
+          .formatted(TRUNCATE);
+    }
+    // An outbox's topics have events, and no rows that a TRUNCATE would delete.
+    if (isDebeziumSource(given) && !given.containsKey(SKIPPED) && !hasTransform(".*EventRouter")) {
+      return "a TRUNCATE needs a topic that has one table, one partition and no compaction; set %1$s=t if the tables are never truncated, or %1$s=none if a router only renames such topics"
+          .formatted(SKIPPED);
+    }
+    return null;
+  }
+
+  /// Whether a new source with these settings sends each `TRUNCATE` without being asked to.
+  public static boolean addsTruncates(Map<String, String> settings) {
+    return added(complete(settings, Map.of())).contains(SKIPPED);
+  }
+
+  /// Whether these are the settings of one of Debezium's sources.
+  public static boolean isDebeziumSource(Map<String, String> settings) {
+    return settings
+        .getOrDefault("connector.class", "")
+        .strip()
+        .replaceFirst("Connector$", "")
+        .matches("io\\.debezium\\..*(?<!Sink)|Postgres|MariaDb|MySql");
   }
 
   /// Whether these are the settings of Debezium's JDBC sink.
@@ -76,6 +118,17 @@ public final class ConnectorDefaults {
         .getOrDefault("connector.class", "")
         .strip()
         .matches("(io\\.debezium\\.connector\\.jdbc\\.)?JdbcSink(Connector)?");
+  }
+
+  private static List<String> added(Map<String, String> settings) {
+    return List.of(settings.getOrDefault(ADDED, "").split(",", -1));
+  }
+
+  private static boolean isOlder(Map<String, String> stored) {
+    List<String> added = added(stored);
+    return !stored.isEmpty()
+        && Collections.disjoint(added, OF_NEW_SOURCES)
+        && !(added.contains(PARTITIONS) && "1".equals(stored.get(PARTITIONS)));
   }
 
   private static SortedMap<String, String> missingFrom(
@@ -110,7 +163,7 @@ public final class ConnectorDefaults {
       copyBytes(name.endsWith("Source"));
     } else if (appliesDeletions()) {
       applyTruncates();
-    } else if (name.matches("io\\.debezium\\..*(?<!Sink)|Postgres|MariaDb|MySql")) {
+    } else if (isDebeziumSource(given)) {
       keepChanges();
       if (name.endsWith("Postgres")) {
         reselectLargeValues();
@@ -146,7 +199,7 @@ public final class ConnectorDefaults {
   /// refuses records without a key, which a `TRUNCATE` and a table without a primary key give.
   private void keepChanges() {
     // A TRUNCATE is in order with the rows only within one partition.
-    add(TOPICS + "partitions", isOlder ? "-1" : "1");
+    add(PARTITIONS, isOlder ? "-1" : "1");
     add(TOPICS + "replication.factor", "-1");
     boolean carriesTruncates =
         given.keySet().stream()
@@ -160,8 +213,8 @@ public final class ConnectorDefaults {
       add(TOPICS + "retention.ms", "-1");
       add(TOPICS + "retention.bytes", "-1");
     }
-    // With these transforms, a topic has the rows of several tables, or no rows at all.
-    if (!isOlder && !hasTransform(".*(EventRouter|LogicalTableRouter)") && carriesTruncates) {
+    // With a router, a topic may have the rows of several tables, or no rows at all.
+    if (!isOlder && !hasTransform(".*Router") && carriesTruncates) {
       add(SKIPPED, "none");
     }
   }

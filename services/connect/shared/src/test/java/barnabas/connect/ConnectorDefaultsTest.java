@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConnectorDefaultsTest {
   private static final String CLASS = "connector.class";
@@ -41,9 +43,10 @@ class ConnectorDefaultsTest {
   @Test
   void onlyATableThatIsNamedAfterItsTopicIsTruncatedWithoutADecision() {
     assertThat(missingFrom(jdbcSink("${topic}"))).containsOnlyKeys("truncate.enabled");
-    assertThat(ConnectorDefaults.undecided(jdbcSink("${topic}"))).isNull();
+    assertThat(ConnectorDefaults.undecided(jdbcSink("${topic}"), Map.of())).isNull();
     assertThat(missingFrom(jdbcSink("orders"))).isEmpty();
-    assertThat(ConnectorDefaults.undecided(jdbcSink("orders"))).contains("truncate.enabled=true");
+    assertThat(ConnectorDefaults.undecided(jdbcSink("orders"), Map.of()))
+        .contains("truncate.enabled=true");
   }
 
   @Test
@@ -79,6 +82,51 @@ class ConnectorDefaultsTest {
     Map<String, String> stored = complete(own, Map.of());
 
     assertThat(complete(stored, stored)).isEqualTo(stored).containsKey("interval.handling.mode");
+  }
+
+  @Test
+  void aTypedValueStaysAlthoughItEqualsTheStoredDefault() {
+    Map<String, String> stored = complete(jdbcSink("${topic}"), Map.of());
+    Map<String, String> changes =
+        Map.of("collection.name.format", "all", "truncate.enabled", "true");
+
+    assertThat(complete(ConnectorDefaults.changed(stored, changes), stored))
+        .containsAllEntriesOf(changes)
+        .doesNotContainKey(ConnectorDefaults.ADDED);
+  }
+
+  @Test
+  void aChangeNeedsADecisionOnlyIfTheStoredSettingsNeededNone() {
+    Map<String, String> stored = complete(jdbcSink("${topic}"), Map.of());
+    Map<String, String> asked = ConnectorDefaults.changed(stored, jdbcSink("all"));
+
+    assertThat(ConnectorDefaults.undecided(asked, stored)).contains("truncate.enabled");
+    assertThat(ConnectorDefaults.undecided(jdbcSink("other"), jdbcSink("all"))).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "transforms.r.type, org.apache.kafka.connect.transforms.RegexRouter, true",
+    "transforms.r.type, io.debezium.transforms.ByLogicalTableRouter, true",
+    "topic.creation.default.partitions, 3, true",
+    "topic.creation.default.cleanup.policy, compact, true",
+    "transforms.r.type, io.debezium.transforms.outbox.EventRouter, false",
+    "topic.creation.default.partitions, 1, false"
+  })
+  void aSourceSkipsNoTruncateWithoutADecision(String key, String value, boolean needsDecision) {
+    var source = new TreeMap<>(Map.of(CLASS, "PostgresConnector", "transforms", "r", key, value));
+
+    assertThat(ConnectorDefaults.undecided(source, Map.of()) != null).isEqualTo(needsDecision);
+    source.put("skipped.operations", "t");
+    assertThat(ConnectorDefaults.undecided(source, Map.of())).isNull();
+  }
+
+  @Test
+  void aNewSourceKeepsOnePartitionForEachTopicAtAChange() {
+    Map<String, String> own = Map.of(CLASS, "MariaDbConnector", "skipped.operations", "none");
+    Map<String, String> stored = complete(own, Map.of());
+
+    assertThat(complete(stored, stored)).isEqualTo(stored);
   }
 
   private static Map<String, String> missingFrom(Map<String, String> given) {

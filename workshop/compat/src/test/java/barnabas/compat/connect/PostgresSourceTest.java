@@ -202,6 +202,7 @@ final class PostgresSourceTest {
         "connect add postgres --name again --set slot.name=again --file "
             + shop.folder.resolve("people.properties");
     assertThat(cli.attempt(again).output()).contains("--allow-stale-rows");
+    assertThat(cli.attempt(again + " --resume").output()).contains("--allow-stale-rows");
     cli.run("topics create split.public.people --partitions 3");
     assertThat(cli.attempt(again + " --set topic.prefix=split").output())
         .contains("skipped.operations=t");

@@ -60,8 +60,10 @@ record ConnectorRequest(String name, Map<String, String> settings, boolean creat
     }
     Map<String, String> before = stored.apply(name);
     if (method.equals("PATCH")) {
-      return new ConnectorRequest(
-          name, ConnectorDefaults.complete(merged(before, parse(body)), before), false);
+      JsonNode patch = parse(body);
+      // The second merge applies the patch's nulls.
+      var patched = merged(ConnectorDefaults.changed(before, merged(Map.of(), patch)), patch);
+      return new ConnectorRequest(name, ConnectorDefaults.complete(patched, before), false);
     }
     // Earlier releases let PUT create a connector with an overlong name. It stays changeable.
     boolean exempt = name.length() > NAME_LETTERS_MAX && !before.isEmpty();

@@ -1,54 +1,48 @@
-package barnabas.tools.connect;
+package barnabas.admin.queues;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.records.Retention;
-import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.Topology;
-import barnabas.connect.ConnectorDefaults;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the existing topics that a new source of Debezium would write.
 ///
 /// @param settings as the user has given them
-record ChangeTopics(BlockingAdmin admin, Map<String, String> settings) {
-  private static final String SKIPPED = "skipped.operations";
-
-  /// A `TRUNCATE` has no key. So a compacted topic refuses it, and in one of several partitions it
-  /// has no order with the rows before and after it.
-  void requireOrderedTruncates() {
-    if (settings.containsKey(SKIPPED)
-        || !ConnectorDefaults.complete(settings, Map.of()).containsKey(SKIPPED)) {
-      return;
-    }
+public record ChangeTopics(BlockingAdmin admin, Map<String, String> settings) {
+  /// Why a topic can't carry a `TRUNCATE`; null if all can. A `TRUNCATE` has no key. So a compacted
+  /// topic refuses it, and in one of several partitions it has no order with the rows.
+  public @Nullable String whyNoTruncates() {
     for (Topology.Topic topic : existing()) {
       if (topic.partitions().size() > 1
           || (Retention.ifAllowed(admin, topic.name()) instanceof Retention kept
               && kept.compacts())) {
-        throw new ToolFailure(
-            "the topic %s is compacted or has several partitions, so it can't carry a TRUNCATE; if its table is never truncated, set %s=t; nothing was changed"
-                .formatted(topic.name(), SKIPPED));
+        return "the topic %s is compacted or has several partitions, so it can't carry a TRUNCATE; if its table is never truncated, set skipped.operations=t"
+            .formatted(topic.name());
       }
     }
+    return null;
   }
 
-  /// A snapshot sends the present rows, and no deletion of those that an earlier source has sent.
-  void requireNoEarlierRows() {
+  /// Why a snapshot may leave stale rows; null if it can't. A snapshot sends the present rows, and
+  /// no deletion of those that an earlier source has sent.
+  public @Nullable String whyStaleRows() {
     if (settings.getOrDefault("snapshot.mode", "").matches("(?i)no_data|never|recovery")) {
-      return;
+      return null;
     }
     for (Topology.Topic topic : existing()) {
       if (!Lookups.offsets(admin, topic, Admin.EARLIEST)
           .equals(Lookups.offsets(admin, topic, Admin.LATEST))) {
-        throw new ToolFailure(
-            "the topic %s has records, and a new snapshot would not delete the rows that the database has lost since; give --resume, use another topic.prefix, empty the topic and its copies, or give --allow-stale-rows; nothing was changed"
-                .formatted(topic.name()));
+        return "the topic %s has records, and a new snapshot would not delete the rows that the database has lost since"
+            .formatted(topic.name());
       }
     }
+    return null;
   }
 
   /// Those named `PREFIX.SCHEMA.TABLE`, for the included tables.
