@@ -106,10 +106,10 @@ final class GroupPlanner {
       throw SqlRefusal.invalid(
           "RETENTION must be at least the window's size plus its grace period.");
     }
-    long graceMs =
-        window.graceMs() >= 0
-            ? window.graceMs()
-            : groups.changes() ? Planner.usualGraceMs(window.sizeMs()) : 0;
+    // Before version 6, a window of a day or more had no grace period.
+    long usualMs =
+        Planner.usualGraceMs(select.language().isAtLeast(Language.V6) ? 0 : window.sizeMs());
+    long graceMs = window.graceMs() >= 0 ? window.graceMs() : groups.changes() ? usualMs : 0;
     // A window's stage gets only the key and the arguments of the aggregates.
     Event.Drop ofKeys =
         flow.drop(result.keys().stream().map(key -> new Field(key.name(), key.type())).toList());

@@ -83,6 +83,19 @@ public record TopicConfigs(Topics topics) {
     }
   }
 
+  /// How long a topic keeps a record after the record's own timestamp; -1 for no limit.
+  public long ageMaxMs(String name) {
+    Map<String, @Nullable String> configs = topics.configs(name);
+    return String.valueOf(configs.get("cleanup.policy")).contains("delete")
+        ? Long.parseLong(String.valueOf(configs.get("retention.ms")))
+        : -1;
+  }
+
+  /// Whether a topic replaces the timestamps of its records with the time of their arrival.
+  public boolean setsTimestamps(String name) {
+    return "LogAppendTime".equals(topics.configs(name).get("message.timestamp.type"));
+  }
+
   /// As [#keepVersions], for a topic that a join needs.
   ///
   /// @throws SqlRefusal if the broker refuses the config

@@ -83,6 +83,20 @@ class SixthVersionTest {
     assertThat(deadValues(engine)).singleElement().asString().startsWith(letter);
   }
 
+  @Test
+  void aDailyWindowCountsARowThatArrivesAfterMidnight() {
+    String query = "SELECT k, COUNT(*) FROM e WINDOW TUMBLING (SIZE 1 DAY) GROUP BY k";
+    long midnight = 86_400_000;
+    MemoryEngine now = engine(query, Language.V6);
+    MemoryEngine stored = engine(query, Language.V5);
+
+    now.send("e", "a", "{}", midnight + 60_000).send("e", "a", "{}", midnight - 1);
+    stored.send("e", "a", "{}", midnight + 60_000).send("e", "a", "{}", midnight - 1);
+
+    assertThat(now.takeTexts()).hasSize(2);
+    assertThat(stored.takeTexts()).hasSize(1);
+  }
+
   @ParameterizedTest
   @CsvSource({"JSON, 2.5", "JSON, 1e-9", "JSON, '\"2.5\"'", "CONNECT_JSON, -2.5", "DELIMITED, 2.5"})
   void aFractionInAWholeNumberIsUnreadable(String format, String number) {

@@ -386,6 +386,10 @@ record Changes(
                 parallel && requireNonNull(checked.planner()).regroups()
                     ? graph.allUpstream(sources)
                     : graph.upstream(sources));
+    // In a join with a table, the stream's row gives the time.
+    if (replaced == null && (job.starts().isEmpty() || sources.getFirst().table())) {
+      sourceTopics.requireKept(sources.getFirst(), sink);
+    }
     Caller caller = session.caller();
     String owner = replaced != null ? replaced.owner() : caller.principal();
     var entry =

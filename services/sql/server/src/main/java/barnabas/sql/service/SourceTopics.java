@@ -1,5 +1,6 @@
 package barnabas.sql.service;
 
+import barnabas.client.TopicPartition;
 import barnabas.sql.expression.Source;
 import barnabas.sql.service.Caller.Permission;
 import barnabas.sql.topic.TopicConfigs;
@@ -122,6 +123,34 @@ record SourceTopics(Topics topics, Caller caller) {
     if (topics.find(topic) == null) {
       caller.require(Permission.CREATE, topic);
       caller.audited("create topic " + topic, () -> topics.createForDeadLetters(topic));
+    }
+  }
+
+  /// Rows keep their timestamps, so retention would delete old ones at once. A new topic needs no
+  /// such check, since it gets the retention of its source.
+  ///
+  /// @param source a source that the query reads from its start
+  void requireKept(Source source, Source sink) {
+    var configs = new TopicConfigs(topics);
+    long keptMs = topics.find(sink.topic()) == null ? -1 : configs.ageMaxMs(sink.topic());
+    if (keptMs < 0 || configs.setsTimestamps(sink.topic())) {
+      return;
+    }
+    long sourceMs = configs.ageMaxMs(source.topic());
+    if (sourceMs >= 0 && sourceMs <= keptMs) {
+      return;
+    }
+    List<TopicPartition> partitions = topics.require(source.topic()).partitions();
+    var starts = topics.starts(partitions);
+    var ends = Topics.await(topics.ends(partitions));
+    var kept = topics.at(partitions, System.currentTimeMillis() - keptMs);
+    for (var start : starts.entrySet()) {
+      long first = kept.getOrDefault(start.getKey(), -1L);
+      if (start.getValue() < (first < 0 ? ends.getOrDefault(start.getKey(), 0L) : first)) {
+        throw SqlRefusal.invalid(
+            "%s has rows that the topic '%s' would delete at once, because rows keep their ROWTIME. Raise retention.ms of that topic, or skip the existing rows with SET 'auto.offset.reset'='latest'."
+                .formatted(source.name(), sink.topic()));
+      }
     }
   }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.application.Admin;
+import barnabas.application.Producer;
+import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
 import barnabas.sql.engine.Result;
 import barnabas.sql.format.Registry;
@@ -92,6 +94,28 @@ class QueryDefaultsTest {
 
       assertThat(Jobs.parse(ruled.job()).sources().getFirst().deadLetters()).isEqualTo("O.dlq");
     }
+  }
+
+  @Test
+  void itIsRefusedIfItsExistingTopicWouldDeleteItsFirstRowsAtOnce() {
+    String insert = "INSERT INTO recent SELECT * FROM s";
+    sql.run(STREAM.formatted(", RETENTION_MS=-1"));
+    sql.run(STREAM.formatted("").replace(" s ", " recent ").replace("air-in", "air-recent"));
+    sql.write("air-in", "a", List.of("{}"));
+    sql.run(insert);
+    sql.run("TERMINATE ALL");
+    try (Admin admin = sql.cluster().admin();
+        Producer producer = sql.cluster().producer()) {
+      admin.deleteRecords(Map.of(new TopicPartition("air-in", 0), 1L)).join();
+      producer.send(new ProducerRecord("air-in", 0, 1_000, null, null, List.of())).join();
+    }
+
+    assertThatThrownBy(() -> sql.run(insert)).hasMessageContainingAll("air-recent", "retention.ms");
+    assertThatThrownBy(
+            () -> sql.run("CREATE STREAM o WITH (KAFKA_TOPIC='air-recent') AS SELECT * FROM s"))
+        .hasMessageContaining("retention.ms");
+    sql.run("SET 'auto.offset.reset'='latest'");
+    sql.run(insert);
   }
 
   @Test
