@@ -26,9 +26,15 @@ public final class ConnectorDefaults {
   private static final String SKIPPED = "skipped.operations";
   private static final String INTERVALS = "interval.handling.mode";
   private static final String FAILURES = "event.converting.failure.handling.mode";
+  private static final String UNSIGNED = "bigint.unsigned.handling.mode";
+
+  /// The transforms that replace a null with its field's default, whatever their settings are.
+  private static final String REPLACES_NULLS =
+      ".*(Flatten\\$(Key|Value)|HeaderToValue|VectorToJsonConverter|SwapGeometryCoordinates)";
 
   /// The defaults that only a new source gets, and that it then keeps.
-  private static final List<String> OF_NEW_SOURCES = List.of(SKIPPED, INTERVALS, FAILURES);
+  private static final List<String> OF_NEW_SOURCES =
+      List.of(SKIPPED, INTERVALS, FAILURES, UNSIGNED);
 
   private static final String TRUNCATE = "truncate.enabled";
 
@@ -92,10 +98,24 @@ public final class ConnectorDefaults {
     }
     // An outbox's topics have events, and no rows that a TRUNCATE would delete.
     if (isDebeziumSource(given) && !given.containsKey(SKIPPED) && !hasTransform(".*EventRouter")) {
-      return "a TRUNCATE needs a topic that has one table, one partition and no compaction; set %1$s=t if the tables are never truncated, or %1$s=none if a router only renames such topics"
+      return "a TRUNCATE needs a topic that has one table, one partition, no compaction and whole change events; set %1$s=t if the tables are never truncated, or %1$s=none if a router only renames such topics"
           .formatted(SKIPPED);
     }
-    return null;
+    // Only Debezium's sources give their fields defaults, which a sink may then read.
+    boolean isSink = given.containsKey("topics") || given.containsKey("topics.regex");
+    if (!isDebeziumSource(given)
+        && (!isSink || text("value.converter.schemas.enable").equalsIgnoreCase("false"))) {
+      return null;
+    }
+    return transforms()
+        .filter(each -> text(each + ".type").matches(REPLACES_NULLS))
+        .filter(each -> !text(each + "." + REPLACE_NULL).equalsIgnoreCase("true"))
+        .findFirst()
+        .map(
+            each ->
+                "%s replaces a NULL with its column's default; remove that transform, or accept the defaults with %s.%s=true"
+                    .formatted(text(each + ".type"), each, REPLACE_NULL))
+        .orElse(null);
   }
 
   /// Whether a new source with these settings sends each `TRUNCATE` without being asked to.
@@ -168,15 +188,15 @@ public final class ConnectorDefaults {
       if (name.endsWith("Postgres")) {
         reselectLargeValues();
         keepValues();
+      } else if (name.matches(".*(MariaDb|MySql)")) {
+        keepBinlogValues();
       }
     }
   }
 
   private void copyBytes(boolean source) {
     Stream.of("key", "value", "header").forEach(part -> add(part + ".converter", BYTES));
-    if (source
-        && !given.containsKey("consumer.isolation.level")
-        && !given.containsKey("source.cluster.isolation.level")) {
+    if (source && !given.containsKey("consumer.isolation.level")) {
       // MirrorMaker's own consumer does not get the worker's isolation level.
       add("source.consumer.isolation.level", "read_committed");
     }
@@ -213,8 +233,9 @@ public final class ConnectorDefaults {
       add(TOPICS + "retention.ms", "-1");
       add(TOPICS + "retention.bytes", "-1");
     }
-    // With a router, a topic may have the rows of several tables, or no rows at all.
-    if (!isOlder && !hasTransform(".*Router") && carriesTruncates) {
+    // With a router, a topic may have the rows of several tables, or no rows at all. A transform
+    // that takes the row out of a change drops a TRUNCATE, or fails.
+    if (!isOlder && !hasTransform(".*(Router|Extract.*|ValueToKey)") && carriesTruncates) {
       add(SKIPPED, "none");
     }
   }
@@ -228,6 +249,15 @@ public final class ConnectorDefaults {
   private void keepValues() {
     if (!isOlder) {
       add(INTERVALS, "string");
+      add(FAILURES, "fail");
+    }
+  }
+
+  /// Otherwise the year 50 becomes 2050, and the upper half of `BIGINT UNSIGNED` is negative.
+  private void keepBinlogValues() {
+    add("enable.time.adjuster", "false");
+    if (!isOlder) {
+      add(UNSIGNED, "precise");
       add(FAILURES, "fail");
     }
   }

@@ -22,7 +22,13 @@ class ConnectorDefaultsTest {
 
   @Test
   void mirrorMakerCopiesTheBytesOfCommittedRecords() {
-    assertThat(missingFrom(Map.of(CLASS, "MirrorSourceConnector")))
+    assertThat(
+            missingFrom(
+                Map.of(
+                    CLASS,
+                    "MirrorSourceConnector",
+                    "source.cluster.isolation.level",
+                    "read_committed")))
         .containsKeys("key.converter", "value.converter", "header.converter")
         .containsEntry("source.consumer.isolation.level", "read_committed");
   }
@@ -109,6 +115,8 @@ class ConnectorDefaultsTest {
     "transforms.r.type, org.apache.kafka.connect.transforms.RegexRouter, true",
     "transforms.r.type, io.debezium.transforms.ByLogicalTableRouter, true",
     "topic.creation.default.partitions, 3, true",
+    "transforms.r.type, io.debezium.transforms.ExtractNewRecordState, true",
+    "transforms.r.type, io.debezium.transforms.TimezoneConverter, false",
     "topic.creation.default.cleanup.policy, compact, true",
     "transforms.r.type, io.debezium.transforms.outbox.EventRouter, false",
     "topic.creation.default.partitions, 1, false"
@@ -119,6 +127,29 @@ class ConnectorDefaultsTest {
     assertThat(ConnectorDefaults.undecided(source, Map.of()) != null).isEqualTo(needsDecision);
     source.put("skipped.operations", "t");
     assertThat(ConnectorDefaults.undecided(source, Map.of())).isNull();
+  }
+
+  @Test
+  void aTransformThatReplacesNullsAnywayNeedsADecision() {
+    var sink = new TreeMap<>(Map.of(CLASS, "FileStreamSink", "topics", "t", "transforms", "f"));
+    sink.put("transforms.f.type", "org.apache.kafka.connect.transforms.Flatten$Value");
+    String accepted = "transforms.f.replace.null.with.default";
+
+    assertThat(ConnectorDefaults.undecided(sink, Map.of())).contains(accepted + "=true");
+    sink.put(accepted, "false");
+    assertThat(ConnectorDefaults.undecided(sink, Map.of())).isNotNull();
+    sink.put(accepted, "true");
+    assertThat(ConnectorDefaults.undecided(sink, Map.of())).isNull();
+  }
+
+  @Test
+  void aSourceOfMariaDbKeepsLargeNumbersAndEarlyYears() {
+    Map<String, String> own = Map.of(CLASS, "MariaDbConnector");
+
+    assertThat(missingFrom(own))
+        .containsEntry("bigint.unsigned.handling.mode", "precise")
+        .containsEntry("enable.time.adjuster", "false");
+    assertThat(complete(own, own)).doesNotContainKey("bigint.unsigned.handling.mode");
   }
 
   @Test

@@ -168,6 +168,7 @@ final class PostgresSourceTest {
         value.converter.schemas.enable=false
         transforms=row,drop
         transforms.row.type=io.debezium.transforms.ExtractNewRecordState
+        skipped.operations=t
         transforms.drop.type=org.apache.kafka.connect.transforms.ReplaceField$Value
         transforms.drop.exclude=story,term
         """);
