@@ -164,6 +164,7 @@ class SecuritySettingsTest {
       strings = {
         "log.dirs=/a, /tmp/kraft-logs",
         "log.dir=/var/tmp",
+        "sql.dir=//tmp/sql",
         "remote.log.storage.url=file:///tmp/store",
         "iceberg.warehouse=/tmp/lake"
       })

@@ -27,7 +27,7 @@ public record GivenSettings(SortedMap<String, Setting> settings, List<String> wa
   /// The Debian package's service sets this variable.
   private static final String PRIVATE_TMP = "BARNABAS_PRIVATE_TMP";
 
-  private static final Pattern IN_TMP = Pattern.compile("(^|,|^file:/*)\\s*/(var/)?tmp(/|,|$)");
+  private static final Pattern IN_TMP = Pattern.compile("(^|,|^file:)\\s*/+(var/+)?tmp(/|,|$)");
 
   public GivenSettings {
     settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
@@ -112,8 +112,9 @@ public record GivenSettings(SortedMap<String, Setting> settings, List<String> wa
 
   /// Kafka's own server.properties keeps its data in `/tmp`.
   private static void refuseTemporaryData(Map<String, Setting> settings) throws StartRefused {
+    String logs = settings.containsKey("log.dirs") ? "log.dirs" : "log.dir";
     for (String key :
-        List.of("log.dirs", "log.dir", "remote.log.storage.url", "iceberg.warehouse")) {
+        List.of(logs, "sql.dir", "connect.dir", "remote.log.storage.url", "iceberg.warehouse")) {
       if (settings.get(key) instanceof Setting setting && IN_TMP.matcher(setting.value()).find()) {
         throw new StartRefused(
             setting.about(

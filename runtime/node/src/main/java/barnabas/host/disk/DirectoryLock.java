@@ -12,8 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// An exclusive lock on a log directory: an operating system lock on the file `.lock`, released
@@ -22,9 +20,11 @@ public final class DirectoryLock {
 
   private static final String FILE = ".lock";
 
-  /// The directories that this process has locked. Closing any descriptor of a file releases the
-  /// process's lock on it, so a second attempt must be refused without opening the file.
-  private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
+  /// Begins the name of a system property for each directory that this process has locked. Closing
+  /// any descriptor of a file releases the process's lock on it, so a second attempt must be
+  /// refused without opening the file. Unlike a static field, a property is shared by all class
+  /// loaders.
+  private static final String LOCKED = "barnabas.locked.";
 
   private DirectoryLock() {}
 
@@ -92,7 +92,7 @@ public final class DirectoryLock {
   private static Lock locked(Path directory, boolean shared, OpenOption... options)
       throws IOException {
     Path real = directory.toRealPath();
-    if (!LOCKED.add(real)) {
+    if (System.setProperty(LOCKED + real, "true") != null) {
       throw new InUse(directory, "process " + ProcessHandle.current().pid());
     }
     Lock lock;
@@ -100,7 +100,7 @@ public final class DirectoryLock {
       lock =
           new Lock(real, FileChannel.open(directory.resolve(FILE), options), new AtomicBoolean());
     } catch (IOException e) {
-      LOCKED.remove(real);
+      System.clearProperty(LOCKED + real);
       throw e;
     }
     try {
@@ -118,7 +118,7 @@ public final class DirectoryLock {
   private static boolean tryLock(FileChannel channel, boolean shared) throws IOException {
     try {
       return channel.tryLock(0, Long.MAX_VALUE, shared) != null;
-    } catch (OverlappingFileLockException otherClassLoader) {
+    } catch (OverlappingFileLockException earlierRelease) {
       return false;
     }
   }
@@ -138,7 +138,7 @@ public final class DirectoryLock {
         try {
           channel.close();
         } finally {
-          LOCKED.remove(directory);
+          System.clearProperty(LOCKED + directory);
         }
       }
     }

@@ -14,6 +14,8 @@ import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -328,13 +330,18 @@ class HostDiskTest {
   /// Closing any descriptor of a file releases the process's POSIX locks on it.
   @Test
   @EnabledOnOs(OS.LINUX)
-  void aRefusalInTheSameProcessLeavesTheLockInPlace() throws IOException {
+  void aRefusalInTheSameProcessLeavesTheLockInPlace() throws Exception {
     Path data = folder.resolve("data");
     Path link = Files.createSymbolicLink(folder.resolve("link"), data);
 
     assertThatThrownBy(() -> HostDisk.open(link, (HostLoop) rig.loop("other journal")))
         .hasMessageContaining("is in use");
     assertThatThrownBy(() -> DirectoryLock.share(data)).hasMessageContaining("is in use");
+    URL classes = DirectoryLock.class.getProtectionDomain().getCodeSource().getLocation();
+    try (var other = new URLClassLoader(new URL[] {classes}, null)) {
+      var share = other.loadClass(DirectoryLock.class.getName()).getMethod("share", Path.class);
+      assertThatThrownBy(() -> share.invoke(null, data)).cause().hasMessageContaining("is in use");
+    }
 
     String inode = ":" + Files.getAttribute(data.resolve(".lock"), "unix:ino") + " ";
     assertThat(Files.readString(Path.of("/proc/locks"))).contains(inode);
