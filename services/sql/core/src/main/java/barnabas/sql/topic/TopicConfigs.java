@@ -83,7 +83,7 @@ public record TopicConfigs(Topics topics) {
     }
   }
 
-  /// How long a topic keeps a record after the record's own timestamp; -1 for no limit.
+  /// The age at which retention deletes a topic's records; -1 for no limit.
   public long ageMaxMs(String name) {
     Map<String, @Nullable String> configs = topics.configs(name);
     return String.valueOf(configs.get("cleanup.policy")).contains("delete")
