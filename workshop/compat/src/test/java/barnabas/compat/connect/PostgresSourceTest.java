@@ -248,6 +248,8 @@ final class PostgresSourceTest {
     cli.run("connect set copy schema.evolution=none");
     awaitEqualKinds();
 
+    assertNarrowColumnsStopTheSink();
+
     shop.database.sql(
         """
         INSERT INTO kinds (id, words) VALUES (8, repeat('x', 9000));
@@ -262,6 +264,17 @@ final class PostgresSourceTest {
     awaitReason("kinds", "public.kinds.free");
     cli.run("connect remove kinds");
     assertThat(cli.run("connect remove copy")).contains("groups delete connect-copy");
+  }
+
+  private static void assertNarrowColumnsStopTheSink() {
+    shop.database.sql(
+        "ALTER TABLE kinds ALTER fixed TYPE numeric(40,12); UPDATE kinds SET fixed = 1e-12");
+    awaitReason("copy", "would round fixed");
+    shop.database.sql(
+        "ALTER TABLE copies ALTER fixed TYPE numeric(40,12), ALTER moment TYPE timestamp(3)");
+    awaitReason("copy", "would round moment");
+    shop.database.sql("ALTER TABLE copies ALTER moment TYPE timestamp");
+    awaitEqualKinds();
   }
 
   /// The sink chooses other types for some columns, so its rows are cast to the source's types.

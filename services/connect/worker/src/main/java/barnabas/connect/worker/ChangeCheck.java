@@ -16,24 +16,25 @@ import org.jspecify.annotations.Nullable;
 /// Refuses a row of Debezium that a sink would store with a wrong value.
 ///
 /// @param sink gives the sink's settings
-record ChangeCheck(Supplier<Map<String, String>> sink) {
+record ChangeCheck(Supplier<Map<String, String>> sink, RoundingCheck rounding) {
   /// So many digits survive the way from a decimal to a double and back.
   private static final int DOUBLE_DIGITS = 15;
 
   private static final int DOUBLE_EXPONENT_MAX = 290;
 
   /// @param data a change, a row that was taken from a change, a key, or any other value
-  void apply(@Nullable Object data) {
+  void apply(String topic, @Nullable Object data) {
     if (!(data instanceof Struct struct) || struct.schema().name() == null) {
       return;
     }
     String name = struct.schema().name();
     if (name.endsWith(".Envelope") && struct.schema().field("after") != null) {
-      apply(struct.getWithoutDefault("after"));
+      apply(topic, struct.getWithoutDefault("after"));
     } else if ((name.endsWith(".Value") || name.endsWith(".Key")) && !isDeleted(struct)) {
       for (Field field : struct.schema().fields()) {
         if (struct.getWithoutDefault(field.name()) instanceof Object value) {
           check(field, value);
+          rounding.apply(topic, field, value);
         }
       }
     }
@@ -69,10 +70,12 @@ record ChangeCheck(Supplier<Map<String, String>> sink) {
     return row.schema().field("__deleted") != null && "true".equals(row.get("__deleted"));
   }
 
+  static BigDecimal decimal(Struct variable) {
+    return new BigDecimal(new BigInteger(variable.getBytes("value")), variable.getInt32("scale"));
+  }
+
   private static boolean fitsDouble(Struct decimal) {
-    BigDecimal number =
-        new BigDecimal(new BigInteger(decimal.getBytes("value")), decimal.getInt32("scale"))
-            .stripTrailingZeros();
+    BigDecimal number = decimal(decimal).stripTrailingZeros();
     return number.precision() <= DOUBLE_DIGITS && Math.abs(number.scale()) <= DOUBLE_EXPONENT_MAX;
   }
 

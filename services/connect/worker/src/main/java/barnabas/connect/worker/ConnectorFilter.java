@@ -1,6 +1,10 @@
 package barnabas.connect.worker;
 
 import barnabas.connect.AuditSubject;
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerRequestFilter;
 import jakarta.ws.rs.container.ContainerResponseContext;
@@ -16,10 +20,12 @@ import java.util.Set;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.health.ConnectClusterState;
 
-/// Applies the limits and defaults of [ConnectorRequest] before Connect stores anything, and adds
-/// the [AuditSubject] to the response.
+/// Applies the limits and defaults of [ConnectorRequest] and the [SourceCheck] before Connect
+/// stores anything, and adds the [AuditSubject] to the response.
 final class ConnectorFilter implements ContainerRequestFilter, ContainerResponseFilter {
   private static final Set<String> CHANGING = Set.of("POST", "PUT", "PATCH", "DELETE");
+  private static final String VALIDATED = "barnabas.validated";
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ConnectClusterState cluster;
 
@@ -44,6 +50,10 @@ final class ConnectorFilter implements ContainerRequestFilter, ContainerResponse
     if (change == null) {
       return;
     }
+    if (ConnectorRequest.validates(path)) {
+      request.setProperty(VALIDATED, change);
+      return;
+    }
     Map<String, String> patched =
         request.getMethod().equals("PATCH") ? stored(change.name()) : Map.of();
     request.setEntityStream(
@@ -51,6 +61,10 @@ final class ConnectorFilter implements ContainerRequestFilter, ContainerResponse
     String className = change.settings().getOrDefault("connector.class", "");
     request.setProperty(AuditSubject.HEADER, AuditSubject.encode(change.name(), className));
     ConnectorRequest.Refusal refusal = change.refusal();
+    List<String> found = refusal == null ? findings(change) : List.of();
+    if (!found.isEmpty()) {
+      refusal = new ConnectorRequest.Refusal(400, String.join("\n", found));
+    }
     if (refusal != null) {
       request.abortWith(
           Response.status(refusal.status())
@@ -66,6 +80,22 @@ final class ConnectorFilter implements ContainerRequestFilter, ContainerResponse
     if (subject != null) {
       response.getHeaders().putSingle(AuditSubject.HEADER, subject);
     }
+    if (request.getProperty(VALIDATED) instanceof ConnectorRequest asked
+        && response.getStatus() == 200
+        && JSON.valueToTree(response.getEntity()) instanceof ObjectNode result
+        && result.path("error_count").asInt() == 0) {
+      List<String> found = findings(asked);
+      for (JsonNode config : result.path("configs")) {
+        if (!found.isEmpty() && config.at("/value/name").asText().equals("table.include.list")) {
+          found.forEach(config.withArray(JsonPointer.compile("/value/errors"))::add);
+          response.setEntity(result.put("error_count", found.size()));
+        }
+      }
+    }
+  }
+
+  private static List<String> findings(ConnectorRequest request) {
+    return new SourceCheck(SinkSettings.herder()).findings(request.name(), request.settings());
   }
 
   private Map<String, String> stored(String connector) {

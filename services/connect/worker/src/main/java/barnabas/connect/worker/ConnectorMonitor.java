@@ -45,6 +45,7 @@ final class ConnectorMonitor {
   private final Map<ConnectorTaskId, Restarts> restarts = new ConcurrentHashMap<>();
   private final Map<ConnectorTaskId, SkippedRecords> skipped = new HashMap<>();
   private volatile List<String> ownConnectors = List.of();
+  private volatile List<String> runningConnectors = List.of();
 
   ConnectorMonitor(
       Herder herder,
@@ -72,6 +73,8 @@ final class ConnectorMonitor {
     repeat(thread, POLL_MS, this::poll);
     // On a thread of its own: brokers that are slow must not delay the heartbeats.
     repeat(thread("lag"), MEASURE_MS, () -> backlogs.measure(ownConnectors));
+    var sources = new SourceMonitor(herder, warnings);
+    repeat(thread("sources"), POLL_MS, () -> sources.poll(runningConnectors, nowMs()));
   }
 
   /// All connectors, by name.
@@ -158,6 +161,12 @@ final class ConnectorMonitor {
         own.stream()
             .filter(id -> id.task() == Part.CONNECTOR)
             .map(ConnectorTaskId::connector)
+            .toList();
+    runningConnectors =
+        reports.stream()
+            .filter(report -> ownConnectors.contains(report.name()))
+            .filter(report -> report.parts().getFirst().state().equals("RUNNING"))
+            .map(Report::name)
             .toList();
     foreign.poll();
     forgetPastWarnings(reports);

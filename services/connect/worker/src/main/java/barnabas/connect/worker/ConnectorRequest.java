@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A REST request that changes a connector.
+/// A REST request that changes a connector, or validates its settings.
 ///
 /// @param settings as Connect will store them, with the [ConnectorDefaults]; empty if the request
 ///   sets none
@@ -44,6 +44,12 @@ record ConnectorRequest(String name, Map<String, String> settings, boolean creat
   static @Nullable ConnectorRequest of(
       String method, List<String> path, byte[] body, Function<String, Map<String, String>> stored)
       throws IOException {
+    if (validates(path)) {
+      Map<String, String> asked = merged(Map.of(), parse(body));
+      String name = asked.getOrDefault("name", "");
+      return new ConnectorRequest(
+          name, ConnectorDefaults.complete(asked, stored.apply(name)), false);
+    }
     if (path.isEmpty() || !path.getFirst().equals("connectors")) {
       return null;
     }
@@ -69,6 +75,13 @@ record ConnectorRequest(String name, Map<String, String> settings, boolean creat
     boolean exempt = name.length() > NAME_LETTERS_MAX && !before.isEmpty();
     return new ConnectorRequest(
         name, ConnectorDefaults.complete(merged(Map.of(), parse(body)), before), !exempt);
+  }
+
+  /// Whether a request with this path only validates settings.
+  static boolean validates(List<String> path) {
+    return path.size() == 4
+        && path.getFirst().equals("connector-plugins")
+        && path.getLast().equals("validate");
   }
 
   /// The request's body, changed so that Connect stores [#settings].

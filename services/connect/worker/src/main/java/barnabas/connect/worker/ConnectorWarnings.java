@@ -36,6 +36,8 @@ final class ConnectorWarnings {
     REGISTRY_UNAVAILABLE(70_000),
     /// A task that has thrown may take 30 s to close its producer, and is `FAILED` only then.
     FAILING(35_000),
+    /// Lasts until the next [SourceCheck] replaces it.
+    FINDINGS(600_000),
     /// Logged only once, so it is kept long enough for an operator to see it.
     LOST_RECORD(3_600_000);
 
@@ -93,6 +95,15 @@ final class ConnectorWarnings {
             .map(Warning::text)
             .collect(Collectors.joining("; "));
     return text.isEmpty() ? null : Secrets.hide(text);
+  }
+
+  /// The result of a running connector's [SourceCheck].
+  void onFindings(String connector, List<String> findings) {
+    if (findings.isEmpty()) {
+      over(connector, Part.CONNECTOR, Kind.FINDINGS);
+    } else {
+      note(new Key(connector, Part.CONNECTOR, Kind.FINDINGS), String.join("; ", findings));
+    }
   }
 
   synchronized void over(String connector, int task, Kind kind) {

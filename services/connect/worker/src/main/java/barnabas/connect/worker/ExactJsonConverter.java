@@ -23,7 +23,8 @@ public final class ExactJsonConverter extends JsonConverter {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final List<String> MISREAD = List.of("NaN\"", "Infinity\"", "-0.0");
 
-  private final ChangeCheck check = new ChangeCheck(SinkSettings::ofThisThread);
+  private final ChangeCheck check =
+      new ChangeCheck(SinkSettings::ofThisThread, new RoundingCheck());
 
   @Override
   public SchemaAndValue toConnectData(String topic, byte @Nullable [] bytes) {
@@ -31,7 +32,7 @@ public final class ExactJsonConverter extends JsonConverter {
     if (bytes == null || read.schema() == null) {
       return read;
     }
-    check.apply(read.value());
+    check.apply(topic, read.value());
     if (MISREAD.stream().noneMatch(new String(bytes, ISO_8859_1)::contains)) {
       return read;
     }

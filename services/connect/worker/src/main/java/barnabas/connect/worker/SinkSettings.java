@@ -17,6 +17,10 @@ final class SinkSettings {
     HERDER.complete(herder);
   }
 
+  static Herder herder() {
+    return HERDER.join();
+  }
+
   /// Empty on a thread that runs no task.
   static Map<String, String> ofThisThread() {
     // KIP-449: "[NAME|task-0] ".
