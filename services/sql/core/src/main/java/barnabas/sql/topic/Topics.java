@@ -294,10 +294,6 @@ public final class Topics implements AutoCloseable {
   }
 
   /// `retention.ms`: -1 for ever.
-  public long retentionMs(String name) {
-    return Long.parseLong(String.valueOf(configs(name).get("retention.ms")));
-  }
-
   boolean isCompacted(String name) {
     return String.valueOf(configs(name).get("cleanup.policy")).contains("compact");
   }

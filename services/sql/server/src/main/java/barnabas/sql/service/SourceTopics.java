@@ -136,21 +136,24 @@ record SourceTopics(Topics topics, Caller caller) {
     if (keptMs < 0 || configs.setsTimestamps(sink.topic())) {
       return;
     }
-    long sourceMs = configs.ageMaxMs(source.topic());
-    if (sourceMs >= 0 && sourceMs <= keptMs) {
-      return;
-    }
     List<TopicPartition> partitions = topics.require(source.topic()).partitions();
-    var starts = topics.starts(partitions);
-    var ends = Topics.await(topics.ends(partitions));
-    var kept = topics.at(partitions, System.currentTimeMillis() - keptMs);
-    for (var start : starts.entrySet()) {
-      long first = kept.getOrDefault(start.getKey(), -1L);
-      if (start.getValue() < (first < 0 ? ends.getOrDefault(start.getKey(), 0L) : first)) {
-        throw SqlRefusal.invalid(
-            "%s has rows that the topic '%s' would delete at once, because rows keep their ROWTIME. Raise retention.ms of that topic, or skip the existing rows with SET 'auto.offset.reset'='latest'."
-                .formatted(source.name(), sink.topic()));
-      }
+    var oldest = topics.at(partitions, 0);
+    long sourceMs = configs.ageMaxMs(source.topic());
+    // The times of a TIMESTAMP column are in no index, and may have any age.
+    boolean mayExpire =
+        source.timestamp() != null || sink.timestamp() != null
+            ? oldest.values().stream().anyMatch(offset -> offset >= 0)
+            : (sourceMs < 0 || sourceMs > keptMs)
+                && !oldest.equals(topics.at(partitions, System.currentTimeMillis() - keptMs));
+    if (mayExpire) {
+      throw SqlRefusal.invalid(
+          "The topic '%s' may delete existing rows of %s at once, because rows keep their ROWTIME. Set retention.ms=-1 on that topic%s."
+              .formatted(
+                  sink.topic(),
+                  source.name(),
+                  source.table()
+                      ? ""
+                      : ", or skip those rows with SET 'auto.offset.reset'='latest'"));
     }
   }
 
@@ -199,7 +202,7 @@ record SourceTopics(Topics topics, Caller caller) {
     } else if (hasOldTimes && !policy.equals("compact")) {
       configs.put("retention.ms", "-1");
     } else if (like != null && !policy.equals("compact")) {
-      long inheritedMs = topics.retentionMs(like.name());
+      long inheritedMs = new TopicConfigs(topics).ageMaxMs(like.name());
       long windowMs = source.window() == null ? 0 : source.window().sizeMs();
       configs.put(
           "retention.ms",

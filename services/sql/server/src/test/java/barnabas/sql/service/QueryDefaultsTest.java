@@ -119,6 +119,29 @@ class QueryDefaultsTest {
   }
 
   @Test
+  void aResultOfACompactedTopicDoesNotExpire() {
+    sql.run(STREAM.formatted(", CLEANUP_POLICY='compact'"));
+
+    sql.run("CREATE STREAM kept AS SELECT * FROM s");
+
+    assertThat(configs("KEPT")).containsEntry("retention.ms", "-1");
+  }
+
+  @Test
+  void rowsWithTheTimesOfAColumnNeedAnExistingTopicWithoutExpiry() {
+    String insert = "INSERT INTO recent SELECT * FROM s";
+    sql.run(STREAM.formatted(", TIMESTAMP='at'"));
+    sql.run(STREAM.formatted("").replace(" s ", " recent ").replace("air-in", "air-recent"));
+    sql.write("air-in", "a", List.of("{\"at\":1000}"));
+
+    assertThatThrownBy(() -> sql.run(insert)).hasMessageContainingAll("air-recent", "retention.ms");
+    try (Admin admin = sql.cluster().admin()) {
+      admin.alterTopic("air-recent", Map.of("retention.ms", "-1")).join();
+    }
+    sql.run(insert);
+  }
+
+  @Test
   void aResultWithTheTimesOfAColumnDoesNotExpire() {
     sql.run(STREAM.formatted(", TIMESTAMP='at'"));
 
