@@ -52,8 +52,8 @@ record ConnectRoutes(ServiceClient services) {
   /// They include `connector.class`.
   ///
   /// @param deadLetters for a sink: whether to add the dead-letter settings of `connect add`
-  /// @param force whether a new connector continues at the offsets of a removed one of its name,
-  ///   and may write a snapshot into topics that have records
+  /// @param force whether a new connector continues at the offsets of a removed one of its name, or
+  ///   without such offsets writes a snapshot into topics that have records
   record ConnectorSettings(
       Map<String, String> settings, @Nullable Boolean deadLetters, @Nullable Boolean force) {}
 
@@ -156,15 +156,10 @@ record ConnectRoutes(ServiceClient services) {
     if (ConnectorDefaults.undecided(settings, stored) instanceof String reason) {
       throw ApiError.invalid("Refused: " + reason + ".");
     }
-    if (stored.isEmpty() && ConnectorDefaults.isDebeziumSource(settings)) {
-      var topics = new ChangeTopics(call.admin(), settings);
-      if (ConnectorDefaults.addsTruncates(settings)
-          && topics.whyNoTruncates() instanceof String reason) {
-        throw ApiError.invalid("Refused: " + reason + ".");
-      }
-      if (!Boolean.TRUE.equals(given.force) && topics.whyStaleRows() instanceof String reason) {
-        throw ApiError.needsForce(List.of(reason));
-      }
+    if (stored.isEmpty()
+        && ConnectorDefaults.addsTruncates(settings)
+        && new ChangeTopics(call.admin(), settings).whyNoTruncates() instanceof String reason) {
+      throw ApiError.invalid("Refused: " + reason + ".");
     }
     DeadLetterTopic.create(call.admin(), settings, stored);
     if (stored.isEmpty() && !Boolean.TRUE.equals(given.force)) {
@@ -189,6 +184,9 @@ record ConnectRoutes(ServiceClient services) {
             List.of(
                 "a removed connector named %s has left offsets, and this one would skip the records before them; another name avoids that"
                     .formatted(name)));
+      } else if (ConnectorDefaults.isDebeziumSource(settings)
+          && new ChangeTopics(call.admin(), settings).whyStaleRows() instanceof String reason) {
+        throw ApiError.needsForce(List.of(reason));
       }
     } catch (ApiError e) {
       afterRebalance(call, "DELETE", path);

@@ -1,5 +1,6 @@
 package barnabas.connect;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -86,36 +87,38 @@ public final class ConnectorDefaults {
   ///
   /// @param stored the connector's present settings; empty for a new connector
   public static @Nullable String undecided(Map<String, String> asked, Map<String, String> stored) {
-    return new ConnectorDefaults(complete(stored, stored), false).openQuestion() == null
-        ? new ConnectorDefaults(complete(asked, stored), false).openQuestion()
-        : null;
+    List<String> open = new ConnectorDefaults(complete(asked, stored), false).openQuestions();
+    open.removeAll(new ConnectorDefaults(complete(stored, stored), false).openQuestions());
+    return open.isEmpty() ? null : open.getFirst();
   }
 
-  private @Nullable String openQuestion() {
+  private List<String> openQuestions() {
+    List<String> questions = new ArrayList<>();
     if (appliesDeletions() && !given.containsKey(TRUNCATE)) {
-      return "a TRUNCATE of the source would either leave its rows in the sink's table, or delete those of other sources too; set %s=true if only one source table is written to it, and false otherwise"
-          .formatted(TRUNCATE);
+      questions.add(
+          "a TRUNCATE of the source would either leave its rows in the sink's table, or delete those of other sources too; set %s=true if only one source table is written to it, and false otherwise"
+              .formatted(TRUNCATE));
     }
     // An outbox's topics have events, and no rows that a TRUNCATE would delete.
     if (isDebeziumSource(given) && !given.containsKey(SKIPPED) && !hasTransform(".*EventRouter")) {
-      return "a TRUNCATE needs a topic that has one table, one partition, no compaction and whole change events; set %1$s=t if the tables are never truncated, or %1$s=none if a router only renames such topics"
-          .formatted(SKIPPED);
+      questions.add(
+          "a TRUNCATE needs a topic that has one table, one partition, no compaction and whole change events; set %1$s=t if the tables are never truncated, or %1$s=none if a router only renames such topics"
+              .formatted(SKIPPED));
     }
     // Only Debezium's sources give their fields defaults, which a sink may then read.
     boolean isSink = given.containsKey("topics") || given.containsKey("topics.regex");
-    if (!isDebeziumSource(given)
-        && (!isSink || text("value.converter.schemas.enable").equalsIgnoreCase("false"))) {
-      return null;
+    if (isDebeziumSource(given)
+        || (isSink && !text("value.converter.schemas.enable").equalsIgnoreCase("false"))) {
+      transforms()
+          .filter(each -> text(each + ".type").matches(REPLACES_NULLS))
+          .filter(each -> !text(each + "." + REPLACE_NULL).equalsIgnoreCase("true"))
+          .forEach(
+              each ->
+                  questions.add(
+                      "%s replaces a NULL with its column's default; remove that transform, or accept the defaults with %s.%s=true"
+                          .formatted(text(each + ".type"), each, REPLACE_NULL)));
     }
-    return transforms()
-        .filter(each -> text(each + ".type").matches(REPLACES_NULLS))
-        .filter(each -> !text(each + "." + REPLACE_NULL).equalsIgnoreCase("true"))
-        .findFirst()
-        .map(
-            each ->
-                "%s replaces a NULL with its column's default; remove that transform, or accept the defaults with %s.%s=true"
-                    .formatted(text(each + ".type"), each, REPLACE_NULL))
-        .orElse(null);
+    return questions;
   }
 
   /// Whether a new source with these settings sends each `TRUNCATE` without being asked to.
@@ -235,7 +238,9 @@ public final class ConnectorDefaults {
     }
     // With a router, a topic may have the rows of several tables, or no rows at all. A transform
     // that takes the row out of a change drops a TRUNCATE, or fails.
-    if (!isOlder && !hasTransform(".*(Router|Extract.*|ValueToKey)") && carriesTruncates) {
+    if (!isOlder
+        && !hasTransform(".*(Router|ExtractNew.*State|ExtractField\\$Value|ValueToKey)")
+        && carriesTruncates) {
       add(SKIPPED, "none");
     }
   }

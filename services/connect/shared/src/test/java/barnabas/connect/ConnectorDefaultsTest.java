@@ -117,6 +117,7 @@ class ConnectorDefaultsTest {
     "topic.creation.default.partitions, 3, true",
     "transforms.r.type, io.debezium.transforms.ExtractNewRecordState, true",
     "transforms.r.type, io.debezium.transforms.TimezoneConverter, false",
+    "transforms.r.type, org.apache.kafka.connect.transforms.ExtractField$Key, false",
     "topic.creation.default.cleanup.policy, compact, true",
     "transforms.r.type, io.debezium.transforms.outbox.EventRouter, false",
     "topic.creation.default.partitions, 1, false"
@@ -140,6 +141,15 @@ class ConnectorDefaultsTest {
     assertThat(ConnectorDefaults.undecided(sink, Map.of())).isNotNull();
     sink.put(accepted, "true");
     assertThat(ConnectorDefaults.undecided(sink, Map.of())).isNull();
+  }
+
+  @Test
+  void anOlderSourcesOpenQuestionHidesNoOther() {
+    Map<String, String> stored = Map.of(CLASS, "PostgresConnector");
+    var changes = Map.of("transforms", "f", "transforms.f.type", "Flatten$Value");
+
+    assertThat(ConnectorDefaults.undecided(ConnectorDefaults.changed(stored, changes), stored))
+        .contains("transforms.f.replace.null.with.default");
   }
 
   @Test
