@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.http.jdk.JdkServer;
+import barnabas.http.jetty.JettyExchange;
 import barnabas.http.jetty.JettyServer;
 import barnabas.security.pki.Authority;
 import barnabas.security.pki.Identity;
 import barnabas.security.tls.TlsContext;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -19,6 +21,7 @@ import java.net.http.HttpResponse;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -63,6 +66,40 @@ class ClientTrustTest {
     }
   }
 
+  @Test
+  void aStreamedResponseEndsOnceItsAuthorityIsNotTrusted() throws Exception {
+    TlsContext tls = TlsContext.forServer("port", trusting(ROOT));
+    TlsContext next = TlsContext.forServer("port", trusting(Authority.create("CN=next")));
+    var endpoint =
+        new Greeting<JettyExchange>() {
+          @Override
+          public void serve(JettyExchange exchange) throws IOException {
+            OutputStream out = exchange.output();
+            out.write(1);
+            out.flush();
+            tls.replace(next);
+            out.write(2);
+            out.close();
+          }
+        };
+    var socket =
+        ServerSocketChannel.open()
+            .bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+    var settings =
+        new JettyServer.Settings("test", 4, Duration.ofHours(1), Duration.ofHours(1), false);
+    try (JettyServer server = JettyServer.start(socket, settings, tls, endpoint);
+        HttpClient client =
+            HttpClient.newBuilder()
+                .sslContext(TlsContext.forClient("client", trusting(ROOT)).sslContext())
+                .build()) {
+      var request =
+          HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + server.port())).build();
+
+      assertThatThrownBy(() -> client.send(request, HttpResponse.BodyHandlers.ofByteArray()))
+          .isInstanceOf(IOException.class);
+    }
+  }
+
   private static Map<String, String> trusting(Authority authority) {
     return Map.of(
         "ssl.keystore.type",
@@ -79,7 +116,7 @@ class ClientTrustTest {
         "required");
   }
 
-  private static final class Greeting<E extends Exchange> implements Endpoint<E> {
+  private static class Greeting<E extends Exchange> implements Endpoint<E> {
     @Override
     public void serve(E exchange) throws IOException {
       exchange.send(200, new byte[] {1});

@@ -17,6 +17,7 @@ import javax.net.ssl.SSLException;
 import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.http.MetaData;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.http2.server.HTTP2CServerConnectionFactory;
 import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
@@ -24,6 +25,7 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpStream;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -105,16 +107,43 @@ public record JettyServer(Server server, int port) implements AutoCloseable {
     return protocols.toArray(ConnectionFactory[]::new);
   }
 
+  /// Checks the client's certificate before the request, and before each later part of its
+  /// response.
   private static Request trusted(Request request, TlsContext tls) {
     EndPoint socket = request.getConnectionMetaData().getConnection().getEndPoint();
+    if (distrust(socket, tls) instanceof SSLException e) {
+      throw new HttpException.RuntimeException(HttpStatus.FORBIDDEN_403, e.getMessage());
+    }
+    request.addHttpStreamWrapper(
+        stream ->
+            new HttpStream.Wrapper(stream) {
+              @Override
+              public void send(
+                  MetaData.Request head,
+                  MetaData.Response response,
+                  boolean last,
+                  ByteBuffer content,
+                  Callback callback) {
+                if (response == null && distrust(socket, tls) instanceof SSLException e) {
+                  callback.failed(e);
+                } else {
+                  super.send(head, response, last, content, callback);
+                }
+              }
+            });
+    return request;
+  }
+
+  /// Closes the socket and returns the reason, if its client is not trusted.
+  private static @Nullable SSLException distrust(EndPoint socket, TlsContext tls) {
     try {
       if (socket.getSslSessionData() instanceof EndPoint.SslSessionData data) {
         tls.requireTrust(data.sslSession());
       }
-      return request;
+      return null;
     } catch (SSLException e) {
       socket.close(e);
-      throw new HttpException.RuntimeException(HttpStatus.FORBIDDEN_403, e.getMessage());
+      return e;
     }
   }
 
