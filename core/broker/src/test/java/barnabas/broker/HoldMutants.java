@@ -35,7 +35,7 @@ final class HoldMutants {
     "broker.measure.LagQueries, keepsUnreadable, " + MARKERS,
     "coordinator.state.CommittedOffset, repeats, " + MARKERS,
     "coordinator.assignment.ClusterTopics, namesHold, HoldsTest, aHoldWithoutAnOffsetBeginsAtTheOldestRecord",
-    "broker.coordination.ImplicitHoldWriter, compareSoon, HoldsTest, aImplicitHoldsItsTopicWithoutAConfigUntilItIsDeleted"
+    "broker.coordination.ImplicitHoldWriter, compareSoon, HoldsTest, aQueueHoldsItsTopicWithoutAConfigUntilItIsDeleted"
   })
   void aSeedRevealsAMissingSafeguard(String type, String method, String testClass, String test)
       throws Exception {

@@ -79,7 +79,7 @@ class HoldsTest extends HeldTopicRig {
   }
 
   @Test
-  void aImplicitHoldsTheRecordsThatItHasNotFinished() {
+  void aQueueHoldsTheRecordsThatItHasNotFinished() {
     start(1, 1, Map.of());
     create(BY_TIME + " retention.holds=g");
     write(3);
@@ -95,7 +95,7 @@ class HoldsTest extends HeldTopicRig {
 
   @ParameterizedTest
   @ValueSource(longs = 1)
-  void aImplicitHoldsItsTopicWithoutAConfigUntilItIsDeleted(long seed) {
+  void aQueueHoldsItsTopicWithoutAConfigUntilItIsDeleted(long seed) {
     start(seed, 1, Map.of());
     create(BY_TIME);
     ShareCaller worker = worker();
@@ -122,18 +122,18 @@ class HoldsTest extends HeldTopicRig {
   void aSqlQueryHoldsItsSourceUntilItsOffsetsAreGone(long seed) {
     String query = SqlNames.GROUP_PREFIX + "CSAS_COPY_1";
     start(seed, 1, Map.of("offsets.retention.minutes", "3"));
-    create(BY_TIME);
+    create(BY_TIME + " retention.hold.max.ms=300000");
     write(3);
     commit(query, 1);
     commit("other", 0);
 
-    nodes.world.runFor(5 * RETENTION_MS);
+    nodes.world.runFor(180_000 + 3 * RETENTION_MS);
     assertThat(removedOffsets()).containsExactly(1L);
 
     if (seed % 2 == 0) {
       deleteGroup(query);
     }
-    nodes.world.runFor(seed % 2 == 0 ? RETENTION_MS : 180_000);
+    nodes.world.runFor(seed % 2 == 0 ? RETENTION_MS : 300_000);
     assertThat(removedOffsets()).containsExactly(3L);
     assertThat(Holds.of(nodes.image(), "t")).isEmpty();
   }
@@ -187,7 +187,7 @@ class HoldsTest extends HeldTopicRig {
   }
 
   @Test
-  void aImplicitHoldsNoAbortedRecords() {
+  void aQueueHoldsNoAbortedRecords() {
     start(1, 1, Map.of());
     create(BY_TIME);
     ShareCaller worker = worker();

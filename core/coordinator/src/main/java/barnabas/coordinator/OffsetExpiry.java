@@ -1,5 +1,6 @@
 package barnabas.coordinator;
 
+import barnabas.coordinator.assignment.TopicCatalogue;
 import barnabas.coordinator.hold.HeldOffsets;
 import barnabas.coordinator.membership.CoordinatorContext;
 import barnabas.coordinator.state.ClassicGroup;
@@ -107,13 +108,10 @@ final class OffsetExpiry {
     long sinceMs = Math.max(emptySinceMs, context.topics().offsetsKeptSinceMs(nowMs));
     int left = 0;
     for (String topic : offsets.topics()) {
-      // The SQL server renews the offsets of its queries, so only a forgotten query's expire.
-      boolean stays =
-          read.test(topic)
-              || (context.topics().isHeldBy(topic, groupId) && !HeldOffsets.isQuery(groupId));
+      long extraMs = read.test(topic) ? -1 : extraMs(groupId, topic);
       for (var each : offsets.partitions(topic).entrySet()) {
         if (context.topics().isDeleted(each.getValue().topicId())
-            || (!stays && expiresMs(each.getValue(), sinceMs) <= nowMs)) {
+            || (extraMs >= 0 && expiresMs(each.getValue(), sinceMs) <= nowMs - extraMs)) {
           gone.add(new RemoveStored.Offset(groupId, topic, each.getKey()));
         } else {
           left++;
@@ -123,6 +121,18 @@ final class OffsetExpiry {
     if (empty && left == 0) {
       gone.add(new RemoveStored.Group(groupId));
     }
+  }
+
+  /// The time for which a hold keeps its offsets beyond their retention; -1 for no limit. The SQL
+  /// server renews the offsets of its queries, so only a forgotten query's expire.
+  private long extraMs(String groupId, String topic) {
+    TopicCatalogue topics = context.topics();
+    if (!topics.isHeldBy(topic, groupId)) {
+      return 0;
+    }
+    return HeldOffsets.isQuery(groupId) && !topics.namesHold(topic, groupId)
+        ? topics.holdMaxMs(topic)
+        : -1;
   }
 
   /// The topics that a group subscribes to; null if none of its offsets may expire now.

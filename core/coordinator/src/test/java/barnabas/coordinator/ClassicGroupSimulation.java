@@ -124,7 +124,7 @@ final class ClassicGroupSimulation {
             node,
             node.loop("loop"),
             TestSettings.GROUPS,
-            new ClusterTopics(ClusterImage.EMPTY, null),
+            new ClusterTopics(ClusterImage.EMPTY, null, _ -> 0),
             log);
     coordinator.load(refusal -> assertThat(refusal).isNull());
     GROUPS.forEach(this::checkOffset);

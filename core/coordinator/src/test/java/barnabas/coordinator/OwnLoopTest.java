@@ -24,7 +24,7 @@ class OwnLoopTest {
             node,
             loop,
             TestSettings.GROUPS,
-            new ClusterTopics(ClusterImage.EMPTY, null),
+            new ClusterTopics(ClusterImage.EMPTY, null, _ -> 0),
             new MemoryLog());
 
     List<String> reasons = new ArrayList<>();

@@ -70,7 +70,7 @@ final class Script {
     SimLoop loop = node.loop("loop");
     coordinator =
         TestCoordinators.create(
-            node, loop, settings, new ClusterTopics(ClusterImage.EMPTY, null), log);
+            node, loop, settings, new ClusterTopics(ClusterImage.EMPTY, null, _ -> 0), log);
   }
 
   private void step(String line) {

@@ -20,9 +20,11 @@ import barnabas.coordinator.transaction.TransactionRecordCodec;
 import barnabas.coordinator.transaction.TransactionSnapshot;
 import barnabas.log.retention.TrustedClock;
 import barnabas.metadata.acl.AccessPolicy;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.ClusterDelta;
 import barnabas.metadata.image.Configs;
+import barnabas.metadata.image.Holds;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
@@ -81,7 +83,16 @@ public final class Coordinators {
             shard.heap().account(Share.GROUP_MEMBERS), shard.heap().account(Share.GROUP_STATE));
     transactionMemory = new TransactionMemory(shard.heap().account(Share.TRANSACTIONS));
     clock = new TrustedClock(shard.loop().wallMs(), shard.loop().nanos());
-    topics = new ClusterTopics(shard.image(), AccessPolicy.of(configs.fixed()));
+    topics =
+        new ClusterTopics(
+            shard.image(),
+            AccessPolicy.of(configs.fixed()),
+            topic ->
+                Long.parseLong(
+                    configs.topic(
+                        shard.image(),
+                        shard.image().configs(ConfigResource.topic(topic)),
+                        Holds.EXTRA_MS)));
     groups =
         host(
             InternalTopic.CONSUMER_OFFSETS,

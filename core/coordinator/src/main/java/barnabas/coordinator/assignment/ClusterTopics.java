@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The [TopicCatalogue] over a loop's cluster image. Owned by that loop.
@@ -32,6 +33,7 @@ public final class ClusterTopics implements TopicCatalogue {
   private final LinkedHashMap<String, Matching> kept = new LinkedHashMap<>(16, 0.75f, true);
 
   private final @Nullable AccessPolicy policy;
+  private final ToLongFunction<String> holdMaxMs;
   private ClusterImage image;
   private long version;
 
@@ -39,7 +41,10 @@ public final class ClusterTopics implements TopicCatalogue {
   private Map.@Nullable Entry<String, UserIdentity> decoded;
 
   /// @param policy null if the node enforces no ACLs
-  public ClusterTopics(ClusterImage image, @Nullable AccessPolicy policy) {
+  /// @param holdMaxMs gives a topic's `retention.hold.max.ms`, with the broker's default
+  public ClusterTopics(
+      ClusterImage image, @Nullable AccessPolicy policy, ToLongFunction<String> holdMaxMs) {
+    this.holdMaxMs = holdMaxMs;
     this.policy = policy;
     this.image = image;
   }
@@ -80,6 +85,11 @@ public final class ClusterTopics implements TopicCatalogue {
   @Override
   public boolean isHeldBy(String topic, String groupId) {
     return Holds.has(image, topic, groupId);
+  }
+
+  @Override
+  public long holdMaxMs(String topic) {
+    return holdMaxMs.applyAsLong(topic);
   }
 
   @Override

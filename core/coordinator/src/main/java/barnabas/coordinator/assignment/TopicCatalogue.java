@@ -27,6 +27,9 @@ public interface TopicCatalogue {
   /// Whether that is so because the topic's config names the group.
   boolean namesHold(String topic, String groupId);
 
+  /// The topic's `retention.hold.max.ms`; -1 for no limit.
+  long holdMaxMs(String topic);
+
   /// The time before which the retention of no offset begins.
   long offsetsKeptSinceMs(long nowMs);
 

@@ -35,6 +35,11 @@ public final class FakeTopics implements TopicCatalogue, HoldLink {
   }
 
   @Override
+  public long holdMaxMs(String topic) {
+    return 0;
+  }
+
+  @Override
   public boolean namesHold(String topic, String groupId) {
     return false;
   }

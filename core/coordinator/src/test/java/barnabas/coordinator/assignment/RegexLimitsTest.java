@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests regular expressions that could exhaust the broker's heap or stack, or block a loop.
 class RegexLimitsTest {
-  private final ClusterTopics topics = new ClusterTopics(ClusterImage.EMPTY, null);
+  private final ClusterTopics topics = new ClusterTopics(ClusterImage.EMPTY, null, _ -> 0);
 
   static Stream<String> costly() {
     return Stream.of(
