@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.sql.format.Registry;
+import barnabas.sql.topic.TopicConfigs;
 import barnabas.sql.topic.Topics;
 import barnabas.sql.type.SqlRefusal;
 import barnabas.testkit.Barnabas;
@@ -60,7 +61,7 @@ class ReferenceTest {
     sql.run("DROP TABLE " + name);
 
     try (var topics = new Topics(sql.cluster(), Registry.NONE)) {
-      assertThat(topics.retentionMs(name)).isEqualTo(expectedMs);
+      assertThat(new TopicConfigs(topics).ageMaxMs(name)).isEqualTo(expectedMs);
     }
   }
 
