@@ -1,6 +1,7 @@
 package barnabas.tools.connect;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.connect.ConnectorDefaults;
 import barnabas.connect.Plugin;
 import barnabas.tools.connect.ConnectPlugins.ConnectorClass;
 import barnabas.tools.connection.ConnectionOptions;
@@ -54,7 +55,7 @@ public final class ConnectUpgradeCommand implements Runnable {
                       new ToolFailure(
                           "%s has no class %s, or that class reports the same version as in another installed plugin"
                               .formatted(next.main(), className)));
-      all.putAll(changes);
+      all = ConnectorDefaults.changed(all, changes);
       ConnectorSettings.bind(all, chosen);
       options.replace(workers, name, all, "upgraded", terminal);
     }
