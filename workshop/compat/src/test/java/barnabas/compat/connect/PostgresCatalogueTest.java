@@ -93,6 +93,7 @@ final class PostgresCatalogueTest {
           absent   | snapshot.mode=no_data    | ALTER PUBLICATION faults ADD TABLE f.absent
           parts    |                          | SET (publish_via_partition_root = true)
           parts    | publication.name=new     | publish.via.partition.root=true
+          parts?   | publication.name=new publication.autocreate.mode=filtered publish.via.partition.root=true | f.part are not published
           parent   |                          | SELECT * FROM ONLY f.parent
           hidden   |                          | ALTER ROLE debezium BYPASSRLS
           computed |                          | f.computed.twice to column.exclude.list

@@ -272,7 +272,9 @@ final class PostgresSourceTest {
     awaitReason("copy", "would round fixed");
     shop.database.sql(
         "ALTER TABLE copies ALTER fixed TYPE numeric(40,12), ALTER moment TYPE timestamp(3)");
-    awaitReason("copy", "would round moment");
+    awaitReason("copy", "would round moment to its type timestamp(3)");
+    shop.database.sql("ALTER TABLE copies ALTER moment TYPE date");
+    awaitReason("copy", "would round moment to its type date");
     shop.database.sql("ALTER TABLE copies ALTER moment TYPE timestamp");
     awaitEqualKinds();
   }

@@ -28,6 +28,9 @@ final class ConnectorWarnings {
   private static final Pattern TOPIC = Pattern.compile("[{ ]([\\w.-]+)=UNKNOWN_TOPIC_OR_PARTITION");
   private static final Pattern NO_TASKS =
       Pattern.compile("Failed to reconfigure connector's tasks \\((.+)\\), retrying");
+  private static final Pattern NESTED_ARRAY =
+      Pattern.compile(
+          "Unexpected value for JDBC type .* and column (.+)-element .*class=\\w+(\\[])+");
 
   /// The kinds of warning. Each lasts somewhat longer than Connect takes to repeat it.
   enum Kind {
@@ -38,6 +41,8 @@ final class ConnectorWarnings {
     FAILING(35_000),
     /// Lasts until the next [SourceCheck] replaces it.
     FINDINGS(600_000),
+    /// Kept as long as a lost record.
+    NESTED_ARRAY(3_600_000),
     /// Logged only once, so it is kept long enough for an operator to see it.
     LOST_RECORD(3_600_000);
 
@@ -65,6 +70,7 @@ final class ConnectorWarnings {
   void onLogEvent(String context, String message, @Nullable Throwable cause) {
     if (cause == null) {
       noteMissingTopics(message);
+      noteNestedArray(context, message);
       return;
     }
     Matcher task = CONTEXT.matcher(context);
@@ -112,6 +118,18 @@ final class ConnectorWarnings {
 
   synchronized void keepOnly(Collection<String> connectors) {
     known.keySet().removeIf(key -> !connectors.contains(key.connector()));
+  }
+
+  /// [SourceCheck] sees only the declared dimensions, which PostgreSQL does not enforce.
+  private void noteNestedArray(String context, String message) {
+    Matcher task = CONTEXT.matcher(context);
+    Matcher array = NESTED_ARRAY.matcher(message);
+    if (array.matches() && task.matches()) {
+      note(
+          key(task, Kind.NESTED_ARRAY),
+          "it has sent an array of several dimensions in the column %s as NULLs; add that column to column.exclude.list"
+              .formatted(array.group(1)));
+    }
   }
 
   /// A producer's own thread has no context, but its id names the task.

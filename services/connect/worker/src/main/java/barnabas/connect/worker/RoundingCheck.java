@@ -26,6 +26,7 @@ final class RoundingCheck {
       """;
   private static final Pattern SCALE =
       Pattern.compile("(?:numeric\\(\\d+,|time\\w*\\()(-?\\d+)\\).*");
+  private static final BigDecimal DAY_S = BigDecimal.valueOf(86_400);
   private static final Pattern FRACTION = Pattern.compile("\\.\\d+");
 
   /// The column's type by topic and field, as last read; empty if it is unknown.
@@ -77,6 +78,7 @@ final class RoundingCheck {
     Matcher limit = SCALE.matcher(type);
     return switch (type) {
       case "smallint", "integer", "bigint" -> scale > 0;
+      case "date" -> number.remainder(DAY_S).signum() != 0;
       case "real" -> differs(number.floatValue(), number);
       case "double precision" -> differs(number.doubleValue(), number);
       default ->

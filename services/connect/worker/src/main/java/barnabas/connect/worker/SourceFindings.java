@@ -62,7 +62,7 @@ final class SourceFindings {
           "the publication %s omits operations that skipped.operations does not list; run ALTER PUBLICATION %1$s SET (publish = 'insert, update, delete, truncate')");
     }
     for (Table table : captured) {
-      if (isSent(table, existing)) {
+      if (isSent(table, captured, existing)) {
         checkPublished(table);
       } else if (isExpected(table, captured, existing)) {
         explainUnsent(table, existing);
@@ -115,17 +115,23 @@ final class SourceFindings {
   }
 
   /// Debezium may create the publication, or set its tables, when the task starts.
-  private boolean isSent(Table table, @Nullable Publication existing) {
+  private boolean isSent(Table table, List<Table> captured, @Nullable Publication existing) {
     String mode = "publication.autocreate.mode";
     if (existing == null ? settings.is(mode, "disabled") : !settings.is(mode, "filtered")) {
       return table.isPublished();
     }
-    boolean usesRoot =
-        existing == null ? settings.is("publish.via.partition.root", "true") : existing.usesRoot();
-    return !table.isUnlogged()
-        && (usesRoot
-            ? !table.isPartition() || settings.is(mode, "filtered")
-            : !table.isPartitioned());
+    boolean goesToRoot =
+        table.isPartition()
+            && (!settings.is(mode, "filtered")
+                || captured.stream()
+                    .anyMatch(each -> each.root() == table.root() && !each.isPartition()));
+    return !table.isUnlogged() && !(usesRoot(existing) ? goesToRoot : table.isPartitioned());
+  }
+
+  private boolean usesRoot(@Nullable Publication existing) {
+    return existing == null
+        ? settings.is("publish.via.partition.root", "true")
+        : existing.usesRoot();
   }
 
   /// Without a snapshot, no stale rows arise, and the publication alone may choose the tables.
@@ -133,12 +139,12 @@ final class SourceFindings {
     return settings.takesSnapshotOf(table)
         || (!settings.list("table.include.list").isEmpty()
             && captured.stream()
-                .noneMatch(each -> each.root() == table.root() && isSent(each, existing)));
+                .noneMatch(
+                    each -> each.root() == table.root() && isSent(each, captured, existing)));
   }
 
   private void explainUnsent(Table table, @Nullable Publication existing) {
-    boolean usesRoot =
-        existing == null ? settings.is("publish.via.partition.root", "true") : existing.usesRoot();
+    boolean usesRoot = usesRoot(existing);
     String fix;
     if (table.isUnlogged()) {
       fix = "run ALTER TABLE %s SET LOGGED".formatted(table.quoted());

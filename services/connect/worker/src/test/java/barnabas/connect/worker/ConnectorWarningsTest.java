@@ -37,6 +37,18 @@ class ConnectorWarningsTest {
   }
 
   @Test
+  void anArrayThatWasSentAsNullsIsReported() {
+    warnings.onLogEvent(
+        "[s|task-0] ",
+        "Unexpected value for JDBC type 4 and column c-element int4(10, 0) DEFAULT VALUE NULL: class=Integer[]",
+        null);
+
+    nowMs += ConnectorWarnings.PATIENCE_MS;
+
+    assertThat(warnings.of("s", 0)).contains("the column c ", "column.exclude.list");
+  }
+
+  @Test
   void aTopicThatIsBeingCreatedIsNoTrouble() {
     warnings.onLogEvent("", "[Producer clientId=connector-producer-a-0]" + UNKNOWN, null);
 
