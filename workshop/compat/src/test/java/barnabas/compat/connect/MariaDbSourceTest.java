@@ -27,13 +27,17 @@ final class MariaDbSourceTest {
           CREATE DATABASE shop;
           CREATE TABLE shop.orders (id int PRIMARY KEY, item varchar(100) NOT NULL);
           INSERT INTO shop.orders VALUES (1, 'tea'), (2, 'milk');
+          CREATE TABLE shop.users (id uuid PRIMARY KEY);
           CREATE USER debezium IDENTIFIED BY '%s';
           GRANT SELECT, RELOAD, SHOW DATABASES, REPLICATION SLAVE, BINLOG MONITOR ON *.* TO debezium;
           """
               .formatted(Shop.PASSWORD));
       Cli cli = Cli.of(broker);
 
-      cli.run("connect add " + PLUGIN + " --file " + settings(database, broker));
+      String add = "connect add " + PLUGIN + " --file " + settings(database, broker);
+      assertThat(cli.attempt(add + " --set table.include.list=shop.users").output())
+          .contains("shop.users.id has the type UUID");
+      cli.run(add);
       changes.await(2);
       database.sql(
           """

@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The worker's comparison of a PostgreSQL source's settings with the database's catalogue.
 @Tag("connectors")
 final class PostgresCatalogueTest {
-  /// Each table but `plain` and `open` has one reason why its rows would not arrive as they are.
+  /// Each table but `plain`, `open` and `known` has one reason why its rows would not arrive as
+  /// they are.
   private static final String FAULTS =
       """
       CREATE SCHEMA f;
@@ -51,11 +52,19 @@ final class PostgresCatalogueTest {
       CREATE TABLE indexed (id int PRIMARY KEY, code int NOT NULL UNIQUE);
       ALTER TABLE indexed REPLICA IDENTITY USING INDEX indexed_code_key;
       CREATE TABLE grids (id int PRIMARY KEY, cells int[][]);
+      CREATE TYPE pair AS (a int, b int);
+      CREATE DOMAIN place AS pair;
+      CREATE TABLE places (id int PRIMARY KEY, at place);
+      CREATE TABLE terms (id int PRIMARY KEY, spans interval[]);
+      CREATE TYPE mood AS ENUM ('calm');
+      CREATE DOMAIN amount AS int;
+      CREATE DOMAIN price AS amount;
+      CREATE TABLE known (id price PRIMARY KEY, one mood, many mood[], span interval, tags text[]);
       CREATE TABLE filtered (id int PRIMARY KEY);
       CREATE TABLE listed (id int PRIMARY KEY, note text);
       CREATE UNLOGGED TABLE unlogged (id int PRIMARY KEY);
       CREATE PUBLICATION faults FOR TABLE plain, parts, parent, hidden, open, computed, deferred,
-        indexed, grids, filtered WHERE (id > 0), listed (id);
+        indexed, grids, places, terms, known, filtered WHERE (id > 0), listed (id);
       CREATE PUBLICATION inserts FOR TABLE plain WITH (publish = 'insert');
       """;
 
@@ -100,6 +109,8 @@ final class PostgresCatalogueTest {
           deferred |                          | f.deferred is DEFERRABLE
           indexed  |                          | ALTER TABLE f.indexed REPLICA IDENTITY FULL
           grids    |                          | f.grids.cells to column.exclude.list
+          places   |                          | include.unknown.datatypes=true
+          terms    | include.unknown.datatypes=true | f.terms.spans to column.exclude.list
           filtered |                          | row-filter:f.filtered to barnabas.accept
           listed   |                          | f.listed.note to column.exclude.list
           unlogged |                          | ALTER TABLE f.unlogged SET LOGGED
@@ -121,6 +132,8 @@ final class PostgresCatalogueTest {
       textBlock =
           """
           open     |
+          known    |
+          places   | include.unknown.datatypes=true
           part     |
           absent   | snapshot.mode=initial_only
           absent   | publication.name=new

@@ -46,7 +46,7 @@ record DebeziumSettings(Map<String, String> all) {
     return list(key).stream().anyMatch(each -> matches(each, name));
   }
 
-  /// @param kind `schema`, `table` or `column`
+  /// @param kind `database`, `schema`, `table` or `column`
   boolean includes(String kind, String name) {
     return list(kind + ".include.list").isEmpty()
         ? !lists(kind + ".exclude.list", name)

@@ -14,7 +14,7 @@ import org.apache.kafka.connect.runtime.AbstractHerder;
 import org.apache.kafka.connect.runtime.Herder;
 import org.apache.kafka.connect.runtime.Worker;
 
-/// A connection to a connector's PostgreSQL, by the driver of the connector's plugin. Owned by the
+/// A connection to a connector's database, by the driver of the connector's plugin. Owned by the
 /// thread that opens it.
 record PluginDatabase(Connection connection) implements AutoCloseable {
   /// Well below the 90 s that Connect gives a REST request.
@@ -44,7 +44,9 @@ record PluginDatabase(Connection connection) implements AutoCloseable {
     properties.putAll(options);
     ClassLoader loader = loader(herder, new DebeziumSettings(settings));
     try (var _ = herder.plugins().withClassLoader(loader)) {
-      var driver = loader.loadClass("org.postgresql.Driver").asSubclass(Driver.class);
+      String name =
+          url.startsWith("jdbc:mariadb:") ? "org.mariadb.jdbc.Driver" : "org.postgresql.Driver";
+      var driver = loader.loadClass(name).asSubclass(Driver.class);
       if (driver.getConstructor().newInstance().connect(url, properties)
           instanceof Connection opened) {
         return new PluginDatabase(opened);

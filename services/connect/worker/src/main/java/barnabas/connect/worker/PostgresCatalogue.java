@@ -20,7 +20,11 @@ record PostgresCatalogue(List<Table> tables, @Nullable Publication publication) 
 
   private static final String TABLES =
       """
-      WITH published AS MATERIALIZED (
+      WITH RECURSIVE types AS (
+        SELECT t.oid, CASE WHEN 'e' IN (t.typtype, e.typtype) THEN 'text' ELSE t.typname END AS base
+        FROM pg_type t LEFT JOIN pg_type e ON e.oid = t.typelem WHERE t.typtype <> 'd'
+        UNION ALL SELECT d.oid, base FROM pg_type d JOIN types ON types.oid = d.typbasetype),
+      published AS MATERIALIZED (
         SELECT schemaname, tablename, to_jsonb(p) AS facts FROM pg_publication_tables p WHERE pubname = ?)
       SELECT nspname, relname, format('%I.%I', nspname, relname) AS quoted,
         coalesce(pg_partition_root(c.oid)::oid, c.oid) AS root, relispartition,
@@ -39,6 +43,8 @@ record PostgresCatalogue(List<Table> tables, @Nullable Publication publication) 
         LEFT JOIN pg_index k ON indrelid = c.oid AND indisprimary,
         LATERAL (
           SELECT array_agg(attname::text) FILTER (WHERE attndims > 1) AS nested,
+            array_agg(attname::text) FILTER (WHERE atttypid IN (SELECT oid FROM types WHERE base !~ ?)) AS unknown,
+            array_agg(attname::text) FILTER (WHERE atttypid IN (SELECT oid FROM types WHERE base ~ ?)) AS unsent,
             array_agg(attname::text) FILTER (WHERE attgenerated = '' AND NOT listed) AS unlisted,
             array_agg(attname::text) FILTER (WHERE attgenerated <> ''
               AND (listed AND current_setting('server_version_num')::int >= 180000) IS NOT TRUE) AS generated
@@ -49,6 +55,19 @@ record PostgresCatalogue(List<Table> tables, @Nullable Publication publication) 
       ORDER BY nspname, relname
       """;
 
+  /// The types of which Debezium sends single values, but no arrays.
+  private static final String SINGLE_TYPES = "name|xml|point|money|interval|varbit";
+
+  /// The types of which Debezium also sends arrays. An array's type begins with `_`.
+  private static final String TYPES =
+      "bool|bytea|char|bpchar|varchar|text|int[248]|float[48]|numeric|oid|(int2|oid|ts)vector|bit|uuid"
+          + "|jsonb?|date|time(stamp)?(tz)?|inet|cidr|macaddr8?|lseg|path|box|polygon|line|circle"
+          + "|(int[48]|num|ts|tstz|date)range|hstore|ltree|citext|isbn|geometry|geography";
+
+  private static final String KNOWN_TYPES =
+      "^(_?(%s|%s)|vector|halfvec|sparsevec)$".formatted(TYPES, SINGLE_TYPES);
+  private static final String UNSENT_TYPES = "^_(%s|refcursor)$".formatted(SINGLE_TYPES);
+
   /// @param omitted the operations that it does not publish, in the letters of Debezium
   record Publication(String omitted, boolean usesRoot) {}
 
@@ -58,6 +77,8 @@ record PostgresCatalogue(List<Table> tables, @Nullable Publication publication) 
   /// @param isKeyless whether the log lacks the primary key of a deleted row
   /// @param hidesRows whether row-level security limits the connector's role
   /// @param nested the columns that are declared as arrays of several dimensions
+  /// @param unknown the columns that Debezium sends only with `include.unknown.datatypes`
+  /// @param unsent the columns whose type Debezium never sends
   /// @param unlisted the columns that the publication's column list omits
   /// @param generated the generated columns that are not published
   record Table(
@@ -75,6 +96,8 @@ record PostgresCatalogue(List<Table> tables, @Nullable Publication publication) 
       boolean isKeyless,
       boolean hidesRows,
       List<String> nested,
+      List<String> unknown,
+      List<String> unsent,
       List<String> unlisted,
       List<String> generated) {}
 
@@ -83,7 +106,7 @@ record PostgresCatalogue(List<Table> tables, @Nullable Publication publication) 
         database.query(
             PUBLICATION, row -> new Publication(row.getString(1), row.getBoolean(2)), publication);
     return new PostgresCatalogue(
-        database.query(TABLES, PostgresCatalogue::table, publication),
+        database.query(TABLES, PostgresCatalogue::table, publication, KNOWN_TYPES, UNSENT_TYPES),
         found.isEmpty() ? null : found.getFirst());
   }
 
@@ -103,6 +126,8 @@ record PostgresCatalogue(List<Table> tables, @Nullable Publication publication) 
         row.getBoolean("keyless"),
         row.getBoolean("hidden"),
         names(row, "nested"),
+        names(row, "unknown"),
+        names(row, "unsent"),
         names(row, "unlisted"),
         names(row, "generated"));
   }

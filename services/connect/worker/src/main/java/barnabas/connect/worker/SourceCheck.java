@@ -17,17 +17,25 @@ import org.apache.kafka.connect.runtime.Herder;
 import org.apache.kafka.connect.runtime.rest.entities.ConnectorInfo;
 import org.apache.kafka.connect.runtime.rest.entities.ConnectorOffsets;
 import org.apache.kafka.connect.util.FutureCallback;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Compares the settings of a PostgreSQL source with the database's catalogue. Thread-safe.
+/// Compares the settings of a source of Debezium with the database's catalogue. Thread-safe.
 record SourceCheck(Herder herder) {
+  private static final Logger LOG = LoggerFactory.getLogger(SourceCheck.class);
   private static final int FINDINGS_MAX = 10;
   private static final long OFFSETS_TIMEOUT_S = 20;
+  private static final String UUID_COLUMNS =
+      "SELECT table_schema, concat(table_schema, '.', table_name), column_name FROM information_schema.columns WHERE data_type = 'uuid'";
 
   /// The [SourceFindings] for the settings that a connector has or would get; empty for other
   /// connectors, and for settings without a database, which Connect refuses itself.
   List<String> findings(String connector, Map<String, String> asked) {
     var raw = new DebeziumSettings(asked);
-    if (!raw.is(
+    if (raw.is("connector.class", "(io\\.debezium\\.connector\\.mariadb\\.)?MariaDb(Connector)?")
+        && !raw.is("database.hostname", "")) {
+      return ofMariaDb(new DebeziumSettings(PluginDatabase.resolve(herder, asked)));
+    } else if (!raw.is(
             "connector.class", "(io\\.debezium\\.connector\\.postgresql\\.)?Postgres(Connector)?")
         || raw.is("database.hostname", "")
         || raw.is("database.dbname", "")) {
@@ -56,12 +64,44 @@ record SourceCheck(Herder herder) {
             Secrets.reason(e));
       }
     } catch (PatternSyntaxException e) {
-      return List.of(
-          "%s is no regular expression: %s".formatted(e.getPattern(), e.getDescription()));
+      return invalid(e);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return List.of("the check of the tables was interrupted");
     }
+    return shown(findings);
+  }
+
+  private List<String> ofMariaDb(DebeziumSettings settings) {
+    var findings = new SourceFindings(settings, "");
+    String url =
+        "jdbc:mariadb://%s:%s/"
+            .formatted(
+                settings.text("database.hostname", ""), settings.text("database.port", "3306"));
+    var options =
+        Map.of(
+            "user", settings.text("database.user", ""),
+            "password", settings.all().getOrDefault("database.password", ""),
+            "sslMode", settings.text("database.ssl.mode", "disable"),
+            "socketTimeout", "20000");
+    try (var database = PluginDatabase.open(herder, settings.all(), url, options)) {
+      database
+          .query(UUID_COLUMNS, row -> List.of(row.getString(1), row.getString(2), row.getString(3)))
+          .forEach(names -> findings.checkUuid(names.get(0), names.get(1), names.get(2)));
+    } catch (SQLException e) {
+      // Connect's own validation reports a failed login. This one lacks the connector's key stores.
+      LOG.warn("cannot check the columns of {}: {}", url, Secrets.reason(e));
+    } catch (PatternSyntaxException e) {
+      return invalid(e);
+    }
+    return shown(findings);
+  }
+
+  private static List<String> invalid(PatternSyntaxException e) {
+    return List.of("%s is no regular expression: %s".formatted(e.getPattern(), e.getDescription()));
+  }
+
+  private static List<String> shown(SourceFindings findings) {
     int more = findings.all().size() - FINDINGS_MAX;
     return Stream.concat(
             findings.all().stream().limit(FINDINGS_MAX).map(Secrets::hide),

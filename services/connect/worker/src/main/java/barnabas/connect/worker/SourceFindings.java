@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the reasons why PostgreSQL would not send what a source's settings ask for, each with
+/// Collects the reasons why a database would not send what a source's settings ask for, each with
 /// its fix. Owned by the thread of one check.
 final class SourceFindings {
   private final DebeziumSettings settings;
@@ -70,6 +70,21 @@ final class SourceFindings {
     }
   }
 
+  /// Debezium reads a UUID of MariaDB wrongly from the binlog if it ends with a zero byte.
+  ///
+  /// @param table `DATABASE.TABLE`
+  void checkUuid(String database, String table, String column) {
+    String name = table + "." + column;
+    if (settings.includes("database", database)
+        && settings.includes("table", table)
+        && settings.includes("column", name)) {
+      add(
+          "type",
+          name,
+          "%s has the type UUID, of which Debezium changes one value in 256; alter it to CHAR(36), or add %1$s to column.exclude.list");
+    }
+  }
+
   private void checkRows(Table table) {
     boolean copied = settings.takesSnapshotOf(table);
     if (copied && table.hidesRows()) {
@@ -93,6 +108,14 @@ final class SourceFindings {
         table,
         table.nested(),
         "is an array of several dimensions, which Debezium sends as NULLs;");
+    addColumns("type", table, table.unsent(), "has a type that Debezium leaves out;");
+    if (!settings.is("include.unknown.datatypes", "true")) {
+      addColumns(
+          "type",
+          table,
+          table.unknown(),
+          "has a type that Debezium leaves out; set include.unknown.datatypes=true to get its text as bytes, or");
+    }
   }
 
   private void checkKey(Table table) {
