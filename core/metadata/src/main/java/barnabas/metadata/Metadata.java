@@ -79,7 +79,8 @@ public final class Metadata {
     role = new ControllerRole(links, consensus, follower, controller, configs, leaders);
     requests = new PendingRequests(links, consensus, role, follower);
     links.announceLevel(Features.highestLevel(role.self().features()));
-    links.serve(Service.COMMANDS, () -> new ForwardedRequests(role));
+    var forwarded = new ForwardedRequests(role);
+    links.serve(Service.COMMANDS, () -> forwarded);
     links.serve(Service.HEARTBEATS, () -> role.sessions());
   }
 

@@ -66,6 +66,22 @@ class ForwardingTest {
   }
 
   @Test
+  void aDelayedCopyOfARequestDoesNotUndoALaterChange() {
+    var brokers = ConfigResource.ALL_BROKERS;
+    String key = "log.retention.ms";
+    for (int round = 0; round < 5; round++) {
+      houses.answer(requester, new ReadIndex());
+      houses.machine(4).delayConnections(100, 20_000);
+
+      houses.answer(requester, alteration(brokers, key, AlterConfigs.ChangeKind.SET, "5"));
+      houses.answer(requester, alteration(brokers, key, AlterConfigs.ChangeKind.SET, "6"));
+      houses.world.runFor(25_000);
+
+      assertThat(requester.image().configs(brokers)).containsEntry(key, "6");
+    }
+  }
+
+  @Test
   void anAnswerThatTakesTooLongIsATimeoutAndTheChangeStillHappens() {
     List<CreateTopics.Answer> answers = new ArrayList<>();
     houses.machine(controller).pause(100);
