@@ -320,7 +320,11 @@ public final class TopicReaders {
             TopicPartition partition = end.getKey();
             long from =
                 Math.max(starts.getOrDefault(partition, 0L), offsets.getOrDefault(partition, 0L));
-            count += recordCount(partition, from, end.getValue());
+            // The first unread record decides, so the other partitions need no fetch.
+            count +=
+                count > 0
+                    ? Math.max(0, end.getValue() - from)
+                    : recordCount(partition, from, end.getValue());
           }
           if (count > 0) {
             reasons.add(
