@@ -286,6 +286,10 @@ public final class ReplicaObserver {
       if (start > before) {
         seen.put(topicPartition(), start);
         boolean givesWay = state == null || mayGiveWay.test(partition.topic(), state);
+        if (givesWay && state != null) {
+          // A later leader begins there too, also if a move has added replicas by then.
+          leadersStarts.merge(topicPartition(), start, Math::max);
+        }
         if (HoldsAreKept.check(topics, topicPartition(), before, start, leads, givesWay)) {
           world.count(CoveragePoint.HOLD_RELEASED.description());
         }
