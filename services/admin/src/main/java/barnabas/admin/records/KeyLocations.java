@@ -262,7 +262,7 @@ public final class KeyLocations {
     if (known == null && hasValue) {
       heapBytes += ENTRY_BYTES + key.remaining();
       if (heapBytes > HEAP_BYTES_MAX) {
-        throw new ToolFailure("the keys need a larger heap");
+        throw new ToolFailure("the keys need a larger heap, which -Xmx in BARNABAS_OPTS gives");
       }
       ByteBuffer copy = ByteBuffer.allocate(key.remaining()).put(key.duplicate()).flip();
       partitions.put(copy, new TreeSet<>(Set.of(index)));
