@@ -7,8 +7,11 @@ import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.Features;
 import barnabas.metadata.image.Holds;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.OffsetFetchRequest;
+import barnabas.wire.OffsetFetchResponse;
 import barnabas.wire.ProblemKind;
 import barnabas.wire.SqlNames;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -153,6 +156,40 @@ class HoldsTest extends HeldTopicRig {
 
     assertThat(fetchOffset("slow")).isEqualTo(oldest);
     assertThat(fetchOffset("other")).isEqualTo(-1);
+  }
+
+  @Test
+  void theLeadersOfAHoldsTopicsAreAskedAtOnce() {
+    start(1, 3, Map.of());
+    var topics = new ArrayList<OffsetFetchRequest.OffsetFetchRequestTopic>();
+    for (int i = 0; i < 63; i++) {
+      nodes.createTopic("t" + i, 1, Holds.GROUPS, "slow");
+      topics.add(
+          OffsetFetchRequest.OffsetFetchRequestTopic.DEFAULT
+              .withName("t" + i)
+              .withPartitionIndexes(List.of(0)));
+    }
+    create(BY_TIME);
+    commit("other", 0);
+    nodes.world.runFor(1_000);
+
+    assertThat(nanosOfFetch(topics.subList(3, 63)))
+        .isLessThan(4 * nanosOfFetch(topics.subList(0, 3)));
+  }
+
+  /// In simulated time.
+  private long nanosOfFetch(List<OffsetFetchRequest.OffsetFetchRequestTopic> topics) {
+    var request = OffsetFetchRequest.DEFAULT.withGroupId("slow").withTopics(topics);
+    long[] nanos = {0};
+    askCoordinator(
+        "slow",
+        caller -> {
+          long before = nodes.world.nanos();
+          short code = caller.call(request, 7, OffsetFetchResponse.class).errorCode();
+          nanos[0] = nodes.world.nanos() - before;
+          return code;
+        });
+    return nanos[0];
   }
 
   /// Many applications commit the last record's offset plus 1, and repeat that commit.

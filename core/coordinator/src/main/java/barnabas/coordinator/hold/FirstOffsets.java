@@ -19,42 +19,39 @@ import java.util.function.Consumer;
 public record FirstOffsets(TopicCatalogue topics, HeldOffsets held) {
 
   public void complete(OffsetFetchResponseGroup group, Consumer<OffsetFetchResponseGroup> answer) {
-    complete(group, 0, answer);
-  }
-
-  private void complete(
-      OffsetFetchResponseGroup group, int from, Consumer<OffsetFetchResponseGroup> answer) {
-    for (int i = from; i < group.topics().size(); i++) {
-      OffsetFetchResponseTopics asked = group.topics().get(i);
+    List<OffsetFetchResponseTopics> all = new ArrayList<>(group.topics());
+    var calls =
+        new Countdown(
+            () -> answer.accept(group.withTopics(all)),
+            () ->
+                answer.accept(
+                    group
+                        .withTopics(List.of())
+                        .withErrorCode(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code())));
+    for (int i = 0; i < all.size(); i++) {
+      OffsetFetchResponseTopics asked = all.get(i);
       if (topics.named(asked.name()) instanceof TopicInfo topic
           && topics.namesHold(topic.name(), group.groupId())
           && withoutOffset(asked, topic) instanceof SortedSet<Integer> missing
           && !missing.isEmpty()) {
         int index = i;
-        Runnable retry =
-            () ->
-                answer.accept(
-                    group
-                        .withTopics(List.of())
-                        .withErrorCode(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code()));
+        calls.add();
         held.findStartOffsets(
             group.groupId(),
             topic,
             missing,
             starts -> {
               if (starts.keySet().containsAll(missing)) {
-                List<OffsetFetchResponseTopics> all = new ArrayList<>(group.topics());
                 all.set(index, with(asked, starts));
-                complete(group.withTopics(all), index + 1, answer);
+                calls.succeed();
               } else {
-                retry.run();
+                calls.fail();
               }
             },
-            retry);
-        return;
+            calls::fail);
       }
     }
-    answer.accept(group);
+    calls.await();
   }
 
   private static SortedSet<Integer> withoutOffset(

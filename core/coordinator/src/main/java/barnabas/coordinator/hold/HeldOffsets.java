@@ -185,37 +185,33 @@ public final class HeldOffsets {
             () -> answer.accept(refused.apply(ErrorCode.COORDINATOR_NOT_AVAILABLE)));
   }
 
-  /// Revokes the releases beyond the offsets that are being acknowledged, one topic at a time. The
-  /// stored offsets can't tell: they include later changes, which a failure may still undo.
+  /// Revokes the releases beyond the offsets that are being acknowledged, in all topics at once.
+  /// The stored offsets can't tell: they include later changes, which a failure may still undo.
   private void revoke(String groupId, List<Scope> scopes, Runnable done, Runnable failed) {
-    for (int i = 0; i < scopes.size(); i++) {
-      TopicInfo topic = scopes.get(i).topic;
-      Released told = released(groupId, topic);
+    var calls = new Countdown(done, failed);
+    for (Scope scope : scopes) {
+      Released told = released(groupId, scope.topic);
       SortedSet<Integer> behind = new TreeSet<>();
-      scopes
-          .get(i)
-          .offsets
-          .forEach(
-              (index, offset) -> {
-                if (told.exceeds(index, offset)) {
-                  behind.add(index);
-                }
-              });
+      scope.offsets.forEach(
+          (index, offset) -> {
+            if (told.exceeds(index, offset)) {
+              behind.add(index);
+            }
+          });
       if (!behind.isEmpty()) {
-        List<Scope> later = scopes.subList(i + 1, scopes.size());
         long count = told.count;
+        calls.add();
         link.revoke(
-            topic.id(),
+            scope.topic.id(),
             behind,
             () -> {
               told.revoked(behind, count);
-              revoke(groupId, later, done, failed);
+              calls.succeed();
             },
-            failed);
-        return;
+            calls::fail);
       }
     }
-    done.run();
+    calls.await();
   }
 
   private Released released(String groupId, TopicInfo topic) {
