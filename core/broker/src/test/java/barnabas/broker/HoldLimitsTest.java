@@ -6,9 +6,11 @@ import barnabas.broker.measure.Lag;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.Holds;
 import barnabas.wire.ConsumerGroupHeartbeatResponse;
+import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.Problem;
 import barnabas.wire.ProblemKind;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +45,34 @@ class HoldLimitsTest extends HeldTopicRig {
     nodes.world.runFor(5 * RETENTION_MS);
 
     assertThat(removedOffsets()).containsExactly(5L);
+  }
+
+  @Test
+  void aHoldBeyondTheLimitOfTheLagPollIsAProblem() {
+    start(1, 1, Map.of("offsets.retention.minutes", "60"));
+    create(BY_TIME);
+    nodes.createTopic("wide", 100);
+    for (int i = 0; i <= 200; i++) {
+      var request = Requests.commit("g" + i, "wide", IntStream.range(0, 100), 0, "");
+      askCoordinator(
+          request.groupId(),
+          caller ->
+              caller
+                  .call(request, 9, OffsetCommitResponse.class)
+                  .topics()
+                  .getFirst()
+                  .partitions()
+                  .getFirst()
+                  .errorCode());
+    }
+    nodes.world.runFor(60_000);
+    assertThat(problems()).isEmpty();
+
+    // The groups are polled in the order of their names.
+    nodes.configure(ConfigResource.topic("wide"), Holds.GROUPS, "g99");
+    nodes.world.runFor(60_000);
+
+    assertThat(problems()).containsExactly(ProblemKind.HOLD_UNWATCHED);
   }
 
   @Test

@@ -15,6 +15,8 @@ import barnabas.coordinator.hold.SkipUnreadable;
 import barnabas.metadata.image.Holds;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.Topic;
+import barnabas.wire.Problem;
+import barnabas.wire.ProblemKind;
 import barnabas.world.Slice;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -78,6 +80,8 @@ final class LagPoll {
 
   private int omitted;
 
+  private boolean hasLeftOutHold;
+
   /// @param coordinators those of each loop
   /// @param before the last poll's report, which saves this one some reads
   /// @param done receives the poll and its report
@@ -138,6 +142,7 @@ final class LagPoll {
       kept.merge(kind, group.positions().size(), Integer::sum);
       return group;
     }
+    group.positions().forEach(position -> noteLeftOut(group, position));
     GroupSnapshot condensed = group.condensed();
     omitted += condensed.omitted();
     return condensed;
@@ -190,6 +195,8 @@ final class LagPoll {
           questions
               .computeIfAbsent(leader, _ -> new ArrayList<>())
               .add(question(group, place, position));
+        } else {
+          noteLeftOut(group, position);
         }
       }
     }
@@ -209,14 +216,35 @@ final class LagPoll {
                 last.oldest().timestampMs(),
                 last.oldest().settled(),
                 last.appendedBytes());
-    boolean holds =
-        holdsByTopic
-            .computeIfAbsent(place.topic(), topic -> Holds.of(asking.image(), topic))
-            .contains(place.group());
+    boolean holds = holds(place.group(), place.topic());
     boolean needed = holds || !group.leftTopics().contains(place.topic());
     subjects.add(new Subject(place, committed, position.finished(), needed));
     return new Question(
         subjects.size() - 1, place.topicId(), place.partition(), committed, known, holds);
+  }
+
+  private boolean holds(String group, String topic) {
+    return holdsByTopic
+        .computeIfAbsent(topic, _ -> Holds.of(asking.image(), topic))
+        .contains(group);
+  }
+
+  /// Reports the first hold that this poll leaves out, since only a poll warns of a hold's limit.
+  private void noteLeftOut(GroupSnapshot group, Position position) {
+    if (!hasLeftOutHold
+        && LagReport.topicOf(position, asking.image()) instanceof Topic topic
+        && holds(group.groupId(), topic.name())) {
+      hasLeftOutHold = true;
+      var problem =
+          new Problem(
+              ProblemKind.HOLD_UNWATCHED,
+              topic.name(),
+              "A hold of %s may reach its limit without a warning".formatted(topic.name()),
+              "node %d checks only %d of the committed offsets that it coordinates"
+                  .formatted(asking.links().nodeId(), LAGS_MAX),
+              "Delete unused groups and queues, or add brokers.");
+      asking.problems().report(problem, NodeMonitors.POLL_MS);
+    }
   }
 
   private void note(Finding found) {
