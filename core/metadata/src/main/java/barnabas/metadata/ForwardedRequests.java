@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.link.Callee;
 import barnabas.link.Link;
 import barnabas.metadata.command.ControllerRequest;
+import barnabas.metadata.command.ReadIndex;
 import barnabas.metadata.command.RegisterBroker;
 import barnabas.metadata.config.Verdict;
 import barnabas.metadata.controller.ControllerRole;
@@ -53,8 +54,8 @@ final class ForwardedRequests implements Callee {
       throw new MalformedMessageException("received a response instead of a request");
     }
     ControllerRequest<?> request = RequestCodec.decode(forwarded.requestId(), forwarded.request());
-    // A second process with a node's id only asks to register, and must not disturb the first.
-    if (RegisterBroker.in(request) == null) {
+    // A second process with a node's id sends only these two, and must not disturb the first.
+    if (!(request instanceof ReadIndex) && RegisterBroker.in(request) == null) {
       closeLinksBefore(link);
     }
     handle(request, forwarded, back);
