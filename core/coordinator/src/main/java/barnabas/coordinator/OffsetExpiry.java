@@ -131,7 +131,7 @@ final class OffsetExpiry {
       return 0;
     }
     return HeldOffsets.isQuery(groupId) && !topics.namesHold(topic, groupId)
-        ? topics.holdMaxMs(topic)
+        ? topics.heldAgeMaxMs(topic)
         : -1;
   }
 

@@ -5,6 +5,7 @@ package barnabas.world;
 public final class Countdown {
   private final Runnable then;
   private int left;
+  private boolean failed;
 
   public Countdown(int count, Runnable then) {
     this.then = then;
@@ -15,6 +16,21 @@ public final class Countdown {
   /// Whether the task has run.
   public boolean isOver() {
     return left == 0;
+  }
+
+  /// Whether [#fail] was called.
+  public boolean hasFailed() {
+    return failed;
+  }
+
+  /// Takes the place of an event that will not come, so the task never runs.
+  ///
+  /// @param instead runs at the first failure only
+  public void fail(Runnable instead) {
+    if (!failed) {
+      failed = true;
+      instead.run();
+    }
   }
 
   public void arrived() {

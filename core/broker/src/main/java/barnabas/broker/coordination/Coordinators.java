@@ -18,11 +18,13 @@ import barnabas.coordinator.transaction.TransactionLink;
 import barnabas.coordinator.transaction.TransactionMemory;
 import barnabas.coordinator.transaction.TransactionRecordCodec;
 import barnabas.coordinator.transaction.TransactionSnapshot;
+import barnabas.log.retention.Hold;
 import barnabas.log.retention.TrustedClock;
 import barnabas.metadata.acl.AccessPolicy;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.ClusterDelta;
+import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.metadata.image.Holds;
 import barnabas.metadata.image.PartitionId;
@@ -87,12 +89,7 @@ public final class Coordinators {
         new ClusterTopics(
             shard.image(),
             AccessPolicy.of(configs.fixed()),
-            topic ->
-                Long.parseLong(
-                    configs.topic(
-                        shard.image(),
-                        shard.image().configs(ConfigResource.topic(topic)),
-                        Holds.EXTRA_MS)));
+            topic -> heldAgeMaxMs(configs, shard.image(), topic));
     groups =
         host(
             InternalTopic.CONSUMER_OFFSETS,
@@ -243,5 +240,12 @@ public final class Coordinators {
     public void implicitHoldsChanged() {
       implicitHolds.compareSoon();
     }
+  }
+
+  private static long heldAgeMaxMs(Configs configs, ClusterImage image, String topic) {
+    var own = image.configs(ConfigResource.topic(topic));
+    return Hold.extend(
+        Long.parseLong(configs.topic(image, own, "retention.ms")),
+        Long.parseLong(configs.topic(image, own, Holds.EXTRA_MS)));
   }
 }

@@ -33,7 +33,7 @@ public final class ClusterTopics implements TopicCatalogue {
   private final LinkedHashMap<String, Matching> kept = new LinkedHashMap<>(16, 0.75f, true);
 
   private final @Nullable AccessPolicy policy;
-  private final ToLongFunction<String> holdMaxMs;
+  private final ToLongFunction<String> heldAgeMaxMs;
   private ClusterImage image;
   private long version;
 
@@ -41,10 +41,10 @@ public final class ClusterTopics implements TopicCatalogue {
   private Map.@Nullable Entry<String, UserIdentity> decoded;
 
   /// @param policy null if the node enforces no ACLs
-  /// @param holdMaxMs gives a topic's `retention.hold.max.ms`, with the broker's default
+  /// @param heldAgeMaxMs see [#heldAgeMaxMs]; it depends on the broker's defaults
   public ClusterTopics(
-      ClusterImage image, @Nullable AccessPolicy policy, ToLongFunction<String> holdMaxMs) {
-    this.holdMaxMs = holdMaxMs;
+      ClusterImage image, @Nullable AccessPolicy policy, ToLongFunction<String> heldAgeMaxMs) {
+    this.heldAgeMaxMs = heldAgeMaxMs;
     this.policy = policy;
     this.image = image;
   }
@@ -88,8 +88,8 @@ public final class ClusterTopics implements TopicCatalogue {
   }
 
   @Override
-  public long holdMaxMs(String topic) {
-    return holdMaxMs.applyAsLong(topic);
+  public long heldAgeMaxMs(String topic) {
+    return heldAgeMaxMs.applyAsLong(topic);
   }
 
   @Override

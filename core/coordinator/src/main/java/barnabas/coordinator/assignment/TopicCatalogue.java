@@ -27,8 +27,8 @@ public interface TopicCatalogue {
   /// Whether that is so because the topic's config names the group.
   boolean namesHold(String topic, String groupId);
 
-  /// The topic's `retention.hold.max.ms`; -1 for no limit.
-  long holdMaxMs(String topic);
+  /// The age up to which a topic's holds keep its records; -1 for no limit.
+  long heldAgeMaxMs(String topic);
 
   /// The time before which the retention of no offset begins.
   long offsetsKeptSinceMs(long nowMs);

@@ -6,6 +6,7 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetFetchResponse.OffsetFetchResponseGroup;
 import barnabas.wire.OffsetFetchResponse.OffsetFetchResponsePartitions;
 import barnabas.wire.OffsetFetchResponse.OffsetFetchResponseTopics;
+import barnabas.world.Countdown;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,22 +21,20 @@ public record FirstOffsets(TopicCatalogue topics, HeldOffsets held) {
 
   public void complete(OffsetFetchResponseGroup group, Consumer<OffsetFetchResponseGroup> answer) {
     List<OffsetFetchResponseTopics> all = new ArrayList<>(group.topics());
-    var calls =
-        new Countdown(
-            () -> answer.accept(group.withTopics(all)),
-            () ->
-                answer.accept(
-                    group
-                        .withTopics(List.of())
-                        .withErrorCode(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code())));
-    for (int i = 0; i < all.size(); i++) {
+    var calls = new Countdown(all.size(), () -> answer.accept(group.withTopics(all)));
+    Runnable retry =
+        () ->
+            answer.accept(
+                group
+                    .withTopics(List.of())
+                    .withErrorCode(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS.code()));
+    for (int i = 0; i < all.size() && !calls.hasFailed(); i++) {
       OffsetFetchResponseTopics asked = all.get(i);
       if (topics.named(asked.name()) instanceof TopicInfo topic
           && topics.namesHold(topic.name(), group.groupId())
           && withoutOffset(asked, topic) instanceof SortedSet<Integer> missing
           && !missing.isEmpty()) {
         int index = i;
-        calls.add();
         held.findStartOffsets(
             group.groupId(),
             topic,
@@ -43,15 +42,16 @@ public record FirstOffsets(TopicCatalogue topics, HeldOffsets held) {
             starts -> {
               if (starts.keySet().containsAll(missing)) {
                 all.set(index, with(asked, starts));
-                calls.succeed();
+                calls.arrived();
               } else {
-                calls.fail();
+                calls.fail(retry);
               }
             },
-            calls::fail);
+            () -> calls.fail(retry));
+      } else {
+        calls.arrived();
       }
     }
-    calls.await();
   }
 
   private static SortedSet<Integer> withoutOffset(

@@ -9,6 +9,7 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetCommitRequest;
 import barnabas.wire.SqlNames;
 import barnabas.wire.Uuid;
+import barnabas.world.Countdown;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -188,7 +189,7 @@ public final class HeldOffsets {
   /// Revokes the releases beyond the offsets that are being acknowledged, in all topics at once.
   /// The stored offsets can't tell: they include later changes, which a failure may still undo.
   private void revoke(String groupId, List<Scope> scopes, Runnable done, Runnable failed) {
-    var calls = new Countdown(done, failed);
+    var calls = new Countdown(scopes.size(), done);
     for (Scope scope : scopes) {
       Released told = released(groupId, scope.topic);
       SortedSet<Integer> behind = new TreeSet<>();
@@ -198,20 +199,20 @@ public final class HeldOffsets {
               behind.add(index);
             }
           });
-      if (!behind.isEmpty()) {
+      if (behind.isEmpty()) {
+        calls.arrived();
+      } else {
         long count = told.count;
-        calls.add();
         link.revoke(
             scope.topic.id(),
             behind,
             () -> {
               told.revoked(behind, count);
-              calls.succeed();
+              calls.arrived();
             },
-            calls::fail);
+            () -> calls.fail(failed));
       }
     }
-    calls.await();
   }
 
   private Released released(String groupId, TopicInfo topic) {

@@ -35,7 +35,7 @@ public final class FakeTopics implements TopicCatalogue, HoldLink {
   }
 
   @Override
-  public long holdMaxMs(String topic) {
+  public long heldAgeMaxMs(String topic) {
     return 0;
   }
 
