@@ -43,10 +43,7 @@ public record TopicConfigs(Topics topics) {
   public void fitMinIsr(String name) {
     try (Admin admin = topics.cluster().admin()) {
       int replicas = Collections.min(topics.require(name).replicas());
-      DescribeConfigsResult described =
-          Topics.await(
-              admin.<DescribeConfigsResult>ask(
-                  (one, reply) -> one.configs().describe(ConfigAdmin.Resource.topic(name), reply)));
+      DescribeConfigsResult described = describe(admin, name);
       int inherited = Integer.parseInt(Objects.requireNonNullElse(minIsr(described, false), "2"));
       String wanted =
           replicas > 2 || (replicas == 2 && inherited > 1)
@@ -91,6 +88,15 @@ public record TopicConfigs(Topics topics) {
         : -1;
   }
 
+  /// Whether a topic has a `retention.ms` of its own, and not the cluster's default.
+  public boolean hasOwnRetention(String name) {
+    try (Admin admin = topics.cluster().admin()) {
+      return describe(admin, name).configs().stream()
+          .anyMatch(
+              each -> each.name().equals("retention.ms") && each.configSource() == TOPIC_SOURCE);
+    }
+  }
+
   /// Whether a topic replaces the timestamps of its records with the time of their arrival.
   public boolean setsTimestamps(String name) {
     return "LogAppendTime".equals(topics.configs(name).get("message.timestamp.type"));
@@ -103,6 +109,12 @@ public record TopicConfigs(Topics topics) {
     try (Admin admin = topics.cluster().admin()) {
       set(admin, name, MIN_LAG, Long.toString(HISTORY_MS));
     }
+  }
+
+  private static DescribeConfigsResult describe(Admin admin, String name) {
+    return Topics.await(
+        admin.<DescribeConfigsResult>ask(
+            (one, reply) -> one.configs().describe(ConfigAdmin.Resource.topic(name), reply)));
   }
 
   /// @param own whether the topic's own value is wanted, or else the one that it would inherit

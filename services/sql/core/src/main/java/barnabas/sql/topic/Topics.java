@@ -293,7 +293,6 @@ public final class Topics implements AutoCloseable {
     return admin.resetGroup(group, offsets);
   }
 
-  /// `retention.ms`: -1 for ever.
   boolean isCompacted(String name) {
     return String.valueOf(configs(name).get("cleanup.policy")).contains("compact");
   }

@@ -139,15 +139,16 @@ record SourceTopics(Topics topics, Caller caller) {
     List<TopicPartition> partitions = topics.require(source.topic()).partitions();
     var oldest = topics.at(partitions, 0);
     long sourceMs = configs.ageMaxMs(source.topic());
-    // The times of a TIMESTAMP column are in no index, and may have any age.
+    // The times of a TIMESTAMP column are in no index, and may have any age. So the user decides.
     boolean mayExpire =
         source.timestamp() != null || sink.timestamp() != null
-            ? oldest.values().stream().anyMatch(offset -> offset >= 0)
+            ? !configs.hasOwnRetention(sink.topic())
+                && oldest.values().stream().anyMatch(offset -> offset >= 0)
             : (sourceMs < 0 || sourceMs > keptMs)
                 && !oldest.equals(topics.at(partitions, System.currentTimeMillis() - keptMs));
     if (mayExpire) {
       throw SqlRefusal.invalid(
-          "The topic '%s' may delete existing rows of %s at once, because rows keep their ROWTIME. Set retention.ms=-1 on that topic%s."
+          "The topic '%s' may delete existing rows of %s at once, because rows keep their ROWTIME. Give that topic a retention.ms that covers them, such as -1%s."
               .formatted(
                   sink.topic(),
                   source.name(),

@@ -128,7 +128,7 @@ class QueryDefaultsTest {
   }
 
   @Test
-  void rowsWithTheTimesOfAColumnNeedAnExistingTopicWithoutExpiry() {
+  void rowsWithTheTimesOfAColumnNeedAnExistingTopicWithItsOwnRetention() {
     String insert = "INSERT INTO recent SELECT * FROM s";
     sql.run(STREAM.formatted(", TIMESTAMP='at'"));
     sql.run(STREAM.formatted("").replace(" s ", " recent ").replace("air-in", "air-recent"));
@@ -136,7 +136,7 @@ class QueryDefaultsTest {
 
     assertThatThrownBy(() -> sql.run(insert)).hasMessageContainingAll("air-recent", "retention.ms");
     try (Admin admin = sql.cluster().admin()) {
-      admin.alterTopic("air-recent", Map.of("retention.ms", "-1")).join();
+      admin.alterTopic("air-recent", Map.of("retention.ms", "31536000000")).join();
     }
     sql.run(insert);
   }
