@@ -173,6 +173,10 @@ record ConnectRoutes(ServiceClient services) {
   private void create(Call call, String path, Map<String, String> settings)
       throws IOException, InterruptedException {
     String name = call.path("connector");
+    String staleRows =
+        ConnectorDefaults.isDebeziumSource(settings)
+            ? new ChangeTopics(call.admin(), settings).whyStaleRows()
+            : null;
     change(
         call,
         "POST",
@@ -184,9 +188,8 @@ record ConnectRoutes(ServiceClient services) {
             List.of(
                 "a removed connector named %s has left offsets, and this one would skip the records before them; another name avoids that"
                     .formatted(name)));
-      } else if (ConnectorDefaults.isDebeziumSource(settings)
-          && new ChangeTopics(call.admin(), settings).whyStaleRows() instanceof String reason) {
-        throw ApiError.needsForce(List.of(reason));
+      } else if (staleRows != null) {
+        throw ApiError.needsForce(List.of(staleRows));
       }
     } catch (ApiError e) {
       afterRebalance(call, "DELETE", path);

@@ -65,6 +65,7 @@ final class PostgresCatalogueTest {
       CREATE UNLOGGED TABLE unlogged (id int PRIMARY KEY);
       CREATE PUBLICATION faults FOR TABLE plain, parts, parent, hidden, open, computed, deferred,
         indexed, grids, places, terms, known, filtered WHERE (id > 0), listed (id);
+      CREATE PUBLICATION plain FOR TABLE plain;
       CREATE PUBLICATION inserts FOR TABLE plain WITH (publish = 'insert');
       """;
 
@@ -140,6 +141,7 @@ final class PostgresCatalogueTest {
           absent   | publication.autocreate.mode=filtered
           parts    | publication.name=new publish.via.partition.root=true
           parts?   | snapshot.mode=no_data
+          plain    | snapshot.mode=no_data publication.name=plain table.include.list=
           hidden   | snapshot.mode=no_data
           computed | column.exclude.list=f.computed.twice
           listed   | column.include.list=.*id

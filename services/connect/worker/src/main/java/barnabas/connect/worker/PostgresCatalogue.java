@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What PostgreSQL's catalogue says about its tables and one publication.
+/// The tables and one publication, as read from PostgreSQL's catalogue.
 ///
 /// @param publication null if there is none of that name
 record PostgresCatalogue(List<Table> tables, @Nullable Publication publication) {

@@ -17,16 +17,24 @@ import org.apache.kafka.connect.runtime.Herder;
 import org.apache.kafka.connect.runtime.rest.entities.ConnectorInfo;
 import org.apache.kafka.connect.runtime.rest.entities.ConnectorOffsets;
 import org.apache.kafka.connect.util.FutureCallback;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Compares the settings of a source of Debezium with the database's catalogue. Thread-safe.
 record SourceCheck(Herder herder) {
-  private static final Logger LOG = LoggerFactory.getLogger(SourceCheck.class);
   private static final int FINDINGS_MAX = 10;
   private static final long OFFSETS_TIMEOUT_S = 20;
   private static final String UUID_COLUMNS =
       "SELECT table_schema, concat(table_schema, '.', table_name), column_name FROM information_schema.columns WHERE data_type = 'uuid'";
+
+  /// The driver's option for each of Debezium's settings under `database.`.
+  private static final Map<String, String> MARIADB_OPTIONS =
+      Map.of(
+          "user", "user",
+          "password", "password",
+          "ssl.mode", "sslMode",
+          "ssl.truststore", "trustStore",
+          "ssl.truststore.password", "trustStorePassword",
+          "ssl.keystore", "keyStore",
+          "ssl.keystore.password", "keyStorePassword");
 
   /// The [SourceFindings] for the settings that a connector has or would get; empty for other
   /// connectors, and for settings without a database, which Connect refuses itself.
@@ -78,19 +86,23 @@ record SourceCheck(Herder herder) {
         "jdbc:mariadb://%s:%s/"
             .formatted(
                 settings.text("database.hostname", ""), settings.text("database.port", "3306"));
-    var options =
-        Map.of(
-            "user", settings.text("database.user", ""),
-            "password", settings.all().getOrDefault("database.password", ""),
-            "sslMode", settings.text("database.ssl.mode", "disable"),
-            "socketTimeout", "20000");
+    var options = new TreeMap<>(Map.of("socketTimeout", "20000"));
+    MARIADB_OPTIONS.forEach(
+        (key, option) -> {
+          if (settings.all().get("database." + key) instanceof String value) {
+            options.put(option, value);
+          }
+        });
     try (var database = PluginDatabase.open(herder, settings.all(), url, options)) {
       database
           .query(UUID_COLUMNS, row -> List.of(row.getString(1), row.getString(2), row.getString(3)))
           .forEach(names -> findings.checkUuid(names.get(0), names.get(1), names.get(2)));
     } catch (SQLException e) {
-      // Connect's own validation reports a failed login. This one lacks the connector's key stores.
-      LOG.warn("cannot check the columns of {}: {}", url, Secrets.reason(e));
+      findings.add(
+          "unchecked",
+          settings.text("database.hostname", ""),
+          "the tables on %s can't be checked: %s",
+          Secrets.reason(e));
     } catch (PatternSyntaxException e) {
       return invalid(e);
     }

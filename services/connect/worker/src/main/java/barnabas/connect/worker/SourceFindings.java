@@ -45,15 +45,23 @@ final class SourceFindings {
       }
     }
     List<Table> captured = catalogue.tables().stream().filter(settings::captures).toList();
-    captured.forEach(this::checkRows);
+    Publication existing = catalogue.publication();
+    List<Table> read =
+        captured.stream()
+            .filter(
+                table ->
+                    settings.takesSnapshotOf(table)
+                        || !settings.is("plugin.name", "pgoutput")
+                        || isSent(table, captured, existing))
+            .toList();
+    read.forEach(this::checkRows);
     if (settings.is("snapshot.mode", "initial_only")) {
       return;
     }
-    captured.forEach(this::checkKey);
+    read.forEach(this::checkKey);
     if (!settings.is("plugin.name", "pgoutput")) {
       return;
     }
-    Publication existing = catalogue.publication();
     if (existing != null
         && existing.omitted().chars().mapToObj(Character::toString).anyMatch(settings::sends)) {
       add(
