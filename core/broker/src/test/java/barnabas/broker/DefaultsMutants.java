@@ -14,6 +14,11 @@ final class DefaultsMutants {
   static Stream<Arguments> safeguards() {
     return Stream.of(
         of(
+            "broker.measure.LagPoll",
+            "noteLeftOut",
+            HoldLimitsTest.class,
+            "aHoldBeyondTheLimitOfTheLagPollIsAProblem"),
+        of(
             "broker.session.Login",
             "revocation",
             ScramUsersTest.class,

@@ -6,6 +6,7 @@ import barnabas.sim.ports.Mutant;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,28 @@ class BackupMutants {
       String type, String method, String tests, String test, String argument) throws Exception {
     assertThat(fails(type, "unchanged", tests, test, argument)).isFalse();
     assertThat(fails(type, method, tests, test, argument)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "transfer.ExpiredRecords, topicsToKeep, aRestoreAndAnImportKeepExpiredRecordsOrRefuse",
+    "backup.BackupCommand, requireNoSecrets, passwordsAreEncryptedOrTheBackupIsRefused",
+    "transfer.AclCheck, refuse, aCopyKeepsItsAclsOrIsRefused",
+    "backup.RestoreCommand, requireComplete, aRestoreUpToATimeHasAllItsRecordsAndOffsetsOrIsRefused",
+    "transfer.FinishCommand, requireNoGap, anImportWithAKnownGapIsNeitherFinishedNorBackedUpWithoutAnError",
+    "backup.Maintenance, requireNoRunningBackup, nothingIsPrunedBesideARunningBackup",
+    "reassignment.ReassignmentCommand, requireRacks, aDrainIntoFewerRacksIsRefused"
+  })
+  void aTestRevealsAMissingRefusal(String type, String method, String test) throws Exception {
+    for (String removed : List.of("unchanged", method)) {
+      Object fixture = new Mutant("tools." + type, removed, "tools").create(SafeCopiesTest.class);
+      field(fixture, "folder").set(fixture, Files.createDirectory(folder.resolve(removed)));
+      try {
+        assertThat(Mutant.fails(fixture, test)).isEqualTo(removed.equals(method));
+      } finally {
+        call(fixture, "stop");
+      }
+    }
   }
 
   private boolean fails(String type, String method, String tests, String test, String argument)

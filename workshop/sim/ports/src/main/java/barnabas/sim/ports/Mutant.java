@@ -1,17 +1,21 @@
 package barnabas.sim.ports;
 
+import static java.lang.constant.ConstantDescs.CD_List;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.TypeKind;
+import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Reloads modules with one method that does nothing, or returns false, its argument, null or 0.
+/// Reloads modules with one method that does nothing, or returns false, its argument, an empty
+/// list, null or 0.
 public final class Mutant extends ClassLoader {
   private final String type;
   private final String method;
@@ -100,21 +104,25 @@ public final class Mutant extends ClassLoader {
             ClassFile.of().parse(bytes),
             (builder, element) -> {
               if (element instanceof MethodModel each && each.methodName().equalsString(method)) {
-                TypeKind result = TypeKind.from(each.methodTypeSymbol().returnType());
                 builder.withMethodBody(
                     each.methodName(),
                     each.methodType(),
                     each.flags().flagsMask(),
-                    code -> doNothing(code, result, each.methodTypeSymbol().parameterCount()));
+                    code -> doNothing(code, each.methodTypeSymbol()));
               } else {
                 builder.with(element);
               }
             });
   }
 
-  private static void doNothing(CodeBuilder code, TypeKind result, int parameters) {
+  private static void doNothing(CodeBuilder code, MethodTypeDesc type) {
+    TypeKind result = TypeKind.from(type.returnType());
+    int parameters = type.parameterCount();
     if (result == TypeKind.VOID) {
       code.return_();
+    } else if (type.returnType().equals(CD_List)
+        && (parameters == 0 || !type.parameterType(0).equals(CD_List))) {
+      code.invokestatic(CD_List, "of", MethodTypeDesc.of(CD_List), true).areturn();
     } else if (result == TypeKind.BOOLEAN) {
       code.iconst_0().ireturn();
     } else if (parameters == 0 && result == TypeKind.REFERENCE) {
