@@ -36,8 +36,7 @@ final class ConnectorWarnings {
   enum Kind {
     MISSING_TOPIC(5_000),
     NO_TASKS(70_000),
-    /// For the schema registry, or for a wider column.
-    WAITING(70_000),
+    REGISTRY_UNAVAILABLE(70_000),
     /// A task that has thrown may take 30 s to close its producer, and is `FAILED` only then.
     FAILING(35_000),
     /// Lasts until the next [SourceCheck] replaces it.
@@ -81,9 +80,8 @@ final class ConnectorWarnings {
       note(key, "it can't create its tasks: " + Secrets.reason(cause));
     } else if (task.matches() && message.contains("Task threw an uncaught")) {
       note(key(task, Kind.FAILING), "it is failing: " + Secrets.reason(cause));
-    } else if (task.matches()
-        && (message.equals(BrokerRegistry.UNAVAILABLE) || message.equals(RoundingCheck.WAITING))) {
-      note(key(task, Kind.WAITING), message + ": " + cause.getMessage());
+    } else if (task.matches() && message.equals(BrokerRegistry.UNAVAILABLE)) {
+      note(key(task, Kind.REGISTRY_UNAVAILABLE), message + ": " + cause.getMessage());
     } else if (task.matches() && message.startsWith("Could not produce message to dead letter")) {
       note(
           key(task, Kind.LOST_RECORD),

@@ -203,11 +203,15 @@ record SourceTopics(Topics topics, Caller caller) {
     } else if (hasOldTimes && !policy.equals("compact")) {
       configs.put("retention.ms", "-1");
     } else if (like != null && !policy.equals("compact")) {
-      long inheritedMs = new TopicConfigs(topics).ageMaxMs(like.name());
+      var inherited = new TopicConfigs(topics);
+      long inheritedMs = inherited.ageMaxMs(like.name());
       long windowMs = source.window() == null ? 0 : source.window().sizeMs();
-      configs.put(
-          "retention.ms",
-          Long.toString(inheritedMs < 0 ? -1 : Math.max(inheritedMs, inheritedMs + windowMs)));
+      // The cluster's default must not become the topic's own config.
+      if (inheritedMs < 0 || windowMs > 0 || inherited.hasOwnRetention(like.name())) {
+        configs.put(
+            "retention.ms",
+            Long.toString(inheritedMs < 0 ? -1 : Math.max(inheritedMs, inheritedMs + windowMs)));
+      }
     }
     return configs;
   }

@@ -142,6 +142,17 @@ class QueryDefaultsTest {
   }
 
   @Test
+  void anInheritedDefaultDoesNotCountAsAResultsOwnRetention() {
+    sql.run(STREAM.formatted(", TIMESTAMP='at'"));
+    sql.run(STREAM.formatted("").replace(" s ", " live ").replace("air-in", "air-live"));
+    sql.write("air-in", "a", List.of("{\"at\":1000}"));
+    sql.run("CREATE STREAM merged AS SELECT * FROM live");
+
+    assertThatThrownBy(() -> sql.run("INSERT INTO merged SELECT * FROM s"))
+        .hasMessageContaining("retention.ms");
+  }
+
+  @Test
   void aResultWithTheTimesOfAColumnDoesNotExpire() {
     sql.run(STREAM.formatted(", TIMESTAMP='at'"));
 
