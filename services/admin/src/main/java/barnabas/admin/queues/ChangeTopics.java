@@ -8,6 +8,7 @@ import barnabas.client.Topology;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +49,16 @@ public record ChangeTopics(BlockingAdmin admin, Map<String, String> settings) {
   /// Those named `PREFIX.SCHEMA.TABLE`, for the included tables.
   private List<Topology.Topic> existing() {
     String prefix = settings.getOrDefault("topic.prefix", "") + ".";
-    List<Pattern> tables =
-        Stream.of(settings.getOrDefault("table.include.list", ".*").split(",", -1))
-            .map(each -> Pattern.compile(each.strip(), Pattern.CASE_INSENSITIVE))
-            .toList();
+    List<Pattern> tables;
+    try {
+      tables =
+          Stream.of(settings.getOrDefault("table.include.list", ".*").split(",", -1))
+              .map(each -> Pattern.compile(each.strip(), Pattern.CASE_INSENSITIVE))
+              .toList();
+    } catch (PatternSyntaxException _) {
+      // The worker refuses these settings, and names the pattern.
+      return List.of();
+    }
     Topology all = admin.ask((one, reply) -> one.describe(null, reply));
     return all.topics().values().stream()
         .filter(topic -> topic.name().startsWith(prefix))

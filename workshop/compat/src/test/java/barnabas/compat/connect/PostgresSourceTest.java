@@ -275,15 +275,13 @@ final class PostgresSourceTest {
     awaitReason("copy", "would round moment to its type timestamp(3)");
     shop.database.sql("ALTER TABLE copies ALTER moment TYPE date");
     awaitReason("copy", "would round moment to its type date");
-    // A sink of release 0.5 has this setting, and must wait instead of skipping the row.
-    cli.run("connect set copy errors.tolerance=all");
-    Scenarios.await(
-        "the sink to wait",
-        RECOVERY_S,
-        () -> cli.run("connect list").contains("it is waiting: the sink's table would round"));
+    // A sink of release 0.5 has this setting, and must not skip the row either.
+    cli.attempt("connect set copy errors.tolerance=all errors.retry.timeout=0");
+    shop.database.sql("ALTER TABLE copies ALTER moment TYPE timestamp(2)");
+    awaitReason("copy", "would round moment to its type timestamp(2)");
     shop.database.sql("ALTER TABLE copies ALTER moment TYPE timestamp");
     awaitEqualKinds();
-    cli.run("connect set copy --unset errors.tolerance");
+    cli.run("connect set copy --unset errors.tolerance --unset errors.retry.timeout");
   }
 
   /// The sink chooses other types for some columns, so its rows are cast to the source's types.

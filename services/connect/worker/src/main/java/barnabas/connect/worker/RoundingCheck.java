@@ -12,20 +12,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Struct;
-import org.apache.kafka.connect.errors.ConnectException;
-import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Refuses a number or a time that the column of a JDBC sink would round, as PostgreSQL does
 /// without an error. Owned by a task's thread.
 final class RoundingCheck {
-  /// The message by which [ConnectorWarnings] learns of a sink that waits.
-  static final String WAITING = "it is waiting";
-
-  private static final Logger LOG = LoggerFactory.getLogger(RoundingCheck.class);
   private static final String TYPES =
       """
       SELECT format_type(atttypid, atttypmod) FROM pg_attribute
@@ -51,20 +43,20 @@ final class RoundingCheck {
       known.put(field.name(), type);
     }
     if (rounds(type, number)) {
-      throw refusal(
+      throw new WouldRound(
           "the sink's table would round %s to its type %s; give that column the source's type with ALTER TABLE (to accept this, add rounding:%1$s to %3$s)"
               .formatted(field.name(), type, DebeziumSettings.ACCEPT));
     }
   }
 
-  /// A sink that skips bad records waits instead, since a missing row is worse than a rounded one.
-  private static ConnectException refusal(String reason) {
-    if (!new DebeziumSettings(SinkSettings.ofThisThread()).is("errors.tolerance", "all")) {
-      return new DataException(reason);
+  /// An `Error`, since `errors.tolerance=all` would skip the row at an exception, and a missing row
+  /// is worse than a rounded one.
+  private static final class WouldRound extends Error {
+    private static final long serialVersionUID = 1L;
+
+    WouldRound(String reason) {
+      super(reason);
     }
-    var retry = new RetriableException(reason);
-    LOG.warn(WAITING, retry);
-    return retry;
   }
 
   /// A time counts in seconds.

@@ -25,11 +25,9 @@ record SourceCheck(Herder herder) {
   private static final String UUID_COLUMNS =
       "SELECT table_schema, concat(table_schema, '.', table_name), column_name FROM information_schema.columns WHERE data_type = 'uuid'";
 
-  /// The driver's option for each of Debezium's settings under `database.`.
+  /// The driver's option for those of Debezium's settings under `database.` that have other names.
   private static final Map<String, String> MARIADB_OPTIONS =
       Map.of(
-          "user", "user",
-          "password", "password",
           "ssl.mode", "sslMode",
           "ssl.truststore", "trustStore",
           "ssl.truststore.password", "trustStorePassword",
@@ -86,7 +84,8 @@ record SourceCheck(Herder herder) {
         "jdbc:mariadb://%s:%s/"
             .formatted(
                 settings.text("database.hostname", ""), settings.text("database.port", "3306"));
-    var options = new TreeMap<>(Map.of("socketTimeout", "20000"));
+    Map<String, String> options = driverOptions(settings);
+    options.putIfAbsent("socketTimeout", "20000");
     MARIADB_OPTIONS.forEach(
         (key, option) -> {
           if (settings.all().get("database." + key) instanceof String value) {
@@ -121,10 +120,15 @@ record SourceCheck(Herder herder) {
         .toList();
   }
 
-  private PluginDatabase open(DebeziumSettings settings) throws SQLException {
+  private static Map<String, String> driverOptions(DebeziumSettings settings) {
     Map<String, String> options = settings.under("database.");
     options.putAll(settings.under("driver."));
     options.keySet().removeAll(List.of("hostname", "port", "dbname"));
+    return options;
+  }
+
+  private PluginDatabase open(DebeziumSettings settings) throws SQLException {
+    Map<String, String> options = driverOptions(settings);
     String url =
         "jdbc:postgresql://%s:%s/%s"
             .formatted(
