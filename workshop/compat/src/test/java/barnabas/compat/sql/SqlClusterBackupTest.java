@@ -75,7 +75,8 @@ class SqlClusterBackupTest {
               user.start("CREATE STREAM my_copy AS SELECT * FROM my_s;"),
               user.start("CREATE TABLE my_sums AS SELECT k, SUM(n) FROM my_copy GROUP BY k;"));
       user.awaitRows("SELECT * FROM my_sums;", "[\"a\",1]");
-      var backup = CompletableFuture.runAsync(() -> cli.run("backup --unencrypted", folder.toString()));
+      var backup =
+          CompletableFuture.runAsync(() -> cli.run("backup --unencrypted", folder.toString()));
       while (!backup.isDone()) {
         user.run("INSERT INTO my_s VALUES ('a', 1);");
       }
