@@ -111,10 +111,15 @@ describe("the console of a broker with remote storage", () => {
     await tab.sees("need a value at their end");
   });
 
-  test("new partitions come with a warning that keys move", async () => {
-    await tab.go("topics/orders/partitions?dialog=partitions");
+  test("new partitions need force if keys must stay in theirs", async () => {
+    await broker.call("POST", "topics", { name: "prices", settings: { "cleanup.policy": "compact" } });
+    await broker.call("POST", "topics/prices/records", { records: [{ key: { text: "tea" }, value: { text: "2" } }] });
+    await tab.go("topics/prices/partitions?dialog=partitions");
+    tab.expectStatus(428);
 
-    await tab.sees("another partition");
+    await tab.click("Add partitions");
+
+    await tab.sees("keys of prices would move to other partitions", "Force: do it anyway");
     await tab.inspect("add-partitions");
   });
 });
