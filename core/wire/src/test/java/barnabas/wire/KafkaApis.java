@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
       "TAKE_OVER_STORES",
       "DESCRIBE_STANDBY",
       "ALTER_STANDBY",
-      "TAKE_STANDBY_POINT"
+      "TAKE_STANDBY_POINT",
+      "IMPORT_COMMITS"
     })
 @interface KafkaApis {}

@@ -91,10 +91,22 @@ public final class TopicCoordinators<T extends Coordinator> {
       BiConsumer<T, Consumer<A>> question,
       Function<ErrorCode, A> refused,
       Consumer<A> answer) {
-    visit(key, (host, back) -> host.ask(question, refused, back), refused, answer);
+    visit(partitionOf(key), (host, back) -> host.ask(question, refused, back), refused, answer);
   }
 
-  /// The same once the coordinator's partition is known to belong to a producer's transaction.
+  /// The same for the coordinator of a partition.
+  public <A> void askAt(
+      int index,
+      BiConsumer<T, Consumer<A>> question,
+      Function<ErrorCode, A> refused,
+      Consumer<A> answer) {
+    Topic known = shard.image().topic(topic);
+    PartitionId partition = known == null ? null : new PartitionId(known.id(), index);
+    visit(partition, (host, back) -> host.ask(question, refused, back), refused, answer);
+  }
+
+  /// Asks the coordinator of a key, once its partition is known to belong to a producer's
+  /// transaction.
   public <A> void askInTransaction(
       String key,
       ProducerIdentity producer,
@@ -103,7 +115,7 @@ public final class TopicCoordinators<T extends Coordinator> {
       Function<ErrorCode, A> refused,
       Consumer<A> answer) {
     visit(
-        key,
+        partitionOf(key),
         (host, back) ->
             host.partition()
                 .inTransaction(
@@ -173,11 +185,10 @@ public final class TopicCoordinators<T extends Coordinator> {
   }
 
   private <A> void visit(
-      String key,
+      @Nullable PartitionId partition,
       BiConsumer<CoordinatorHost<T>, Consumer<A>> task,
       Function<ErrorCode, A> refused,
       Consumer<A> answer) {
-    PartitionId partition = partitionOf(key);
     if (partition == null) {
       answer.accept(refused.apply(ErrorCode.NOT_COORDINATOR));
       return;

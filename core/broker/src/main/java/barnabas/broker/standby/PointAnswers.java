@@ -56,6 +56,7 @@ public record PointAnswers(
               topic.name(),
               topic.id(),
               31 * defaultsHash + image.configs(ConfigResource.topic(topic.name())).hashCode(),
+              topic.partitions().stream().mapToInt(each -> each.target().size()).min().orElse(0),
               partitions(topic, first, last.getOrDefault(Order.of(topic.name()), Map.of()))));
     }
     return TakeStandbyPointResponse.DEFAULT

@@ -29,6 +29,11 @@ record EndTransaction(
       return withPreviousEpoch(known);
     }
     ErrorCode fencing = known.fencing(claimed);
+    if (fencing == ErrorCode.INVALID_PRODUCER_ID_MAPPING && repeatsImportedCommit(known)) {
+      // The client's next epoch is unknown here, so its next transaction fails.
+      var raised = new ProducerIdentity(claimed.id(), (short) (claimed.epoch() + 1));
+      return Decision.answer(ProducerResult.of(raised));
+    }
     if (fencing != ErrorCode.NONE) {
       return refuse(fencing);
     }
@@ -43,6 +48,10 @@ record EndTransaction(
     }
     // The first batch may still be on its way: an abort fences it.
     return committed ? refuse(ErrorCode.INVALID_TXN_STATE) : prepare(known);
+  }
+
+  private boolean repeatsImportedCommit(Transaction known) {
+    return committed && claimed.id() >= 0 && claimed.equals(known.imported());
   }
 
   /// The client missed the response, or its transaction timed out. After an abort, only a

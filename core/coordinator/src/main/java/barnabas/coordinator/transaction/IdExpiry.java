@@ -18,9 +18,6 @@ final class IdExpiry {
   /// checkpoint.
   private static final long KEPT_MS_MIN = 3_600_000;
 
-  /// Removals in one batch: fits the smallest segment, even with the longest ids.
-  private static final int BATCH_MAX = 30;
-
   private final TransactionContext context;
   private final TransactionSettings settings;
   private final TrustedClock clock;
@@ -51,6 +48,17 @@ final class IdExpiry {
           "{}: transactional ids expired early to free memory for new ones: {}",
           context.name(),
           removed);
+    }
+  }
+
+  /// Removes all ids that have no open transaction.
+  void removeAll() {
+    int removed = 0;
+    for (int more = remove(all()); more > 0; more = remove(all())) {
+      removed += more;
+    }
+    if (removed > 0) {
+      LOG.info("{}: transactional ids removed for a rejoin: {}", context.name(), removed);
     }
   }
 
@@ -89,7 +97,7 @@ final class IdExpiry {
     List<TransactionEvent> removals =
         unused
             .filter(each -> !each.getValue().state().isOpen())
-            .limit(BATCH_MAX)
+            .limit(TransactionContext.BATCH_MAX)
             .map(each -> new TransactionEvent(each.getKey(), null))
             .toList();
     return !removals.isEmpty() && context.store(removals) ? removals.size() : 0;

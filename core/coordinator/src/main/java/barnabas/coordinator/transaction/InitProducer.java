@@ -30,7 +30,7 @@ record InitProducer(
     Transaction known = stored.find(transactionalId);
     if (known == null) {
       return stored.hasSpaceForId()
-          ? give(fresh())
+          ? give(Transaction.UNUSED)
           : Decision.answer(ProducerResult.refused(ErrorCode.COORDINATOR_NOT_AVAILABLE));
     }
     if (isZombie(known)) {
@@ -42,13 +42,14 @@ record InitProducer(
       case EMPTY ->
           known.wasRaisedFrom(claimed)
               ? Decision.answer(ProducerResult.of(known.producer()))
-              : give(next(known));
-      case COMPLETE_COMMIT, COMPLETE_ABORT -> give(next(known));
+              : give(known);
+      case COMPLETE_COMMIT, COMPLETE_ABORT -> give(known);
     };
   }
 
   private boolean isZombie(Transaction known) {
     return claimed.id() >= 0
+        && known.hasProducer()
         && known.fencing(claimed) != ErrorCode.NONE
         && !known.wasRaisedFrom(claimed);
   }
@@ -62,9 +63,9 @@ record InitProducer(
     return new ProducerIdentity(spareId, (short) 0);
   }
 
-  private Decision<TransactionEvent, ProducerResult> give(ProducerIdentity producer) {
-    return store(
-        Transaction.empty(producer, claimed, timeoutMs, nowMs), ProducerResult.of(producer));
+  private Decision<TransactionEvent, ProducerResult> give(Transaction known) {
+    ProducerIdentity producer = next(known);
+    return store(known.started(producer, claimed, timeoutMs, nowMs), ProducerResult.of(producer));
   }
 
   private Decision<TransactionEvent, ProducerResult> store(

@@ -14,6 +14,8 @@ final class StoredTransactions implements Machine<TransactionEvent> {
   /// The map's entry, the string, a [Transaction] and its two identities.
   private static final int ID_BYTES = 208;
 
+  private static final int IMPORTED_BYTES = 24;
+
   /// A timer, or the markers in flight.
   private static final int OPEN_BYTES = 200;
 
@@ -97,6 +99,7 @@ final class StoredTransactions implements Machine<TransactionEvent> {
     }
     return ID_BYTES
         + textBytes(id)
+        + (transaction.imported().id() >= 0 ? IMPORTED_BYTES : 0)
         + (transaction.state().isOpen() ? OPEN_BYTES : 0)
         + (long) PARTITION_BYTES * transaction.partitions().size();
   }

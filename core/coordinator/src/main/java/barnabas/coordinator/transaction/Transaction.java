@@ -19,6 +19,8 @@ import java.util.TreeSet;
 /// @param partitions sorted; empty unless the transaction is open
 /// @param startMs when the transaction began, -1 if none has
 /// @param raisesEpoch whether the client uses transaction.version 2
+/// @param imported the id and epoch of its last commit in the cluster that this one has followed as
+///   a standby, or NONE
 record Transaction(
     ProducerIdentity producer,
     ProducerIdentity previous,
@@ -28,17 +30,62 @@ record Transaction(
     List<PartitionName> partitions,
     long startMs,
     long updatedMs,
-    boolean raisesEpoch) {
+    boolean raisesEpoch,
+    ProducerIdentity imported) {
   /// The last epoch that a client gets. One more is left for the markers that fence it.
   static final short CLIENT_EPOCH_MAX = Short.MAX_VALUE - 1;
 
   static final long NO_ID = -1;
 
-  /// A producer that has just got its identity.
-  static Transaction empty(
-      ProducerIdentity producer, ProducerIdentity previous, int timeoutMs, long nowMs) {
+  /// An id that no producer has used in this cluster. Its epoch is exhausted, so that release 0.5
+  /// also gives the first producer a new producer id.
+  static final Transaction UNUSED =
+      new Transaction(
+          new ProducerIdentity(NO_ID, CLIENT_EPOCH_MAX),
+          ProducerIdentity.NONE,
+          NO_ID,
+          0,
+          TransactionState.EMPTY,
+          List.of(),
+          -1,
+          0,
+          false,
+          ProducerIdentity.NONE);
+
+  /// With a producer that has just got its identity.
+  Transaction started(ProducerIdentity given, ProducerIdentity had, int newTimeoutMs, long nowMs) {
     return new Transaction(
-        producer, previous, NO_ID, timeoutMs, TransactionState.EMPTY, List.of(), -1, nowMs, false);
+        given,
+        had,
+        NO_ID,
+        newTimeoutMs,
+        TransactionState.EMPTY,
+        List.of(),
+        -1,
+        nowMs,
+        false,
+        imported);
+  }
+
+  /// With another imported commit, which takes the place of a completed transaction.
+  Transaction withImported(ProducerIdentity commit, long nowMs) {
+    TransactionState kept = state.isOpen() ? state : TransactionState.EMPTY;
+    return new Transaction(
+        producer,
+        previous,
+        NO_ID,
+        timeoutMs,
+        kept,
+        partitions,
+        startMs,
+        nowMs,
+        raisesEpoch,
+        commit);
+  }
+
+  /// False if the id has only an imported commit.
+  boolean hasProducer() {
+    return producer.id() != NO_ID;
   }
 
   /// Whether raising the epoch takes a new producer id.
@@ -64,6 +111,9 @@ record Transaction(
 
   /// Why a client may not act for this id; NONE if it may.
   ErrorCode fencing(ProducerIdentity claimed) {
+    if (!hasProducer()) {
+      return ErrorCode.INVALID_PRODUCER_ID_MAPPING;
+    }
     if (claimed.equals(successor())) {
       return ErrorCode.NONE;
     }
@@ -96,7 +146,8 @@ record Transaction(
         List.copyOf(all),
         beganMs,
         nowMs,
-        raising);
+        raising,
+        imported);
   }
 
   /// With its outcome decided.
@@ -113,7 +164,8 @@ record Transaction(
         partitions,
         beganMs,
         nowMs,
-        raising);
+        raising,
+        imported);
   }
 
   /// With the next epoch, so that the markers fence everything sent with the current one.
@@ -124,7 +176,16 @@ record Transaction(
     Invariant.check(state.isPrepared(), "the outcome must be decided", this);
     Invariant.check(spareId != NO_ID || !isExhausted(), "the last epoch must have a next id", this);
     return new Transaction(
-        raised(), client, spareId, timeoutMs, state, partitions, startMs, updatedMs, raisesEpoch);
+        raised(),
+        client,
+        spareId,
+        timeoutMs,
+        state,
+        partitions,
+        startMs,
+        updatedMs,
+        raisesEpoch,
+        imported);
   }
 
   /// Aborted by the coordinator. The parameters are those of [#withRaisedEpoch].
@@ -137,6 +198,15 @@ record Transaction(
     TransactionState complete =
         state.isDecided(true) ? TransactionState.COMPLETE_COMMIT : TransactionState.COMPLETE_ABORT;
     return new Transaction(
-        successor(), previous, NO_ID, timeoutMs, complete, List.of(), startMs, nowMs, raisesEpoch);
+        successor(),
+        previous,
+        NO_ID,
+        timeoutMs,
+        complete,
+        List.of(),
+        startMs,
+        nowMs,
+        raisesEpoch,
+        imported);
   }
 }

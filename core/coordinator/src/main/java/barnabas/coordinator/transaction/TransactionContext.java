@@ -16,6 +16,9 @@ import java.util.function.Function;
 /// @param name the coordinator's name in logs
 record TransactionContext(
     String name, Loop loop, Engine<StoredTransactions, TransactionEvent> engine) {
+  /// Events in one batch: fits the smallest segment, even with the longest ids.
+  static final int BATCH_MAX = 30;
+
   /// The newest state, committed or not.
   StoredTransactions stored() {
     return engine.state();

@@ -10,6 +10,7 @@ import barnabas.coordinator.membership.Timers;
 import barnabas.log.retention.TrustedClock;
 import barnabas.replica.model.Verified;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.ImportCommitsRequest.ImportedCommit;
 import barnabas.wire.Refusal;
 import barnabas.world.Loop;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ public final class TransactionCoordinator implements Coordinator {
   private final MarkerWrites markers;
   private final DecisionPause pause;
   private final IdExpiry expiry;
+  private final CommitImports imports;
   private final TransactionDescriptions descriptions;
 
   /// One for each ongoing transaction.
@@ -89,6 +91,7 @@ public final class TransactionCoordinator implements Coordinator {
     markers = new MarkerWrites(context, shared.destinations(), shared.link(), coordinatorEpoch);
     pause = new DecisionPause(context, markers);
     expiry = new IdExpiry(context, shared.settings(), shared.clock());
+    imports = new CommitImports(context, expiry);
     descriptions = new TransactionDescriptions(context, markers);
   }
 
@@ -282,6 +285,30 @@ public final class TransactionCoordinator implements Coordinator {
                 spareId ->
                     new EndTransaction(id, claimed, committed, raisesEpoch, spareId, loop.wallMs()),
                 decided -> markers.afterMarkers(id, () -> answer.accept(decided))));
+  }
+
+  /// Stores the last commits of a standby's source.
+  ///
+  /// @param forgetsAll whether all ids are removed first. Ongoing transactions are aborted, and the
+  ///   answer is a retriable error until they are complete
+  public void importCommits(
+      boolean forgetsAll, List<ImportedCommit> commits, Consumer<ErrorCode> answer) {
+    ErrorCode error = isOpen() ? ErrorCode.NONE : ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
+    if (error == ErrorCode.NONE && forgetsAll) {
+      abortOngoing("the cluster becomes a standby");
+      error = imports.forgetAll();
+    }
+    ErrorCode result = error == ErrorCode.NONE ? imports.store(commits) : error;
+    context.submit(_ -> confirmed(Decision.answer(result)), refusal -> refusal, answer);
+  }
+
+  private void abortOngoing(String reason) {
+    for (String id : List.copyOf(timeouts.keySet())) {
+      if (find(id) instanceof Transaction known && known.state() == TransactionState.ONGOING) {
+        Timers.cancel(timeouts.get(id));
+        abort(id, known, true, reason);
+      }
+    }
   }
 
   public DecisionPause pause() {

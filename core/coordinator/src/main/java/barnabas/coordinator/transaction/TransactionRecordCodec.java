@@ -7,6 +7,7 @@ import barnabas.coordinator.engine.RecordCodec;
 import barnabas.coordinator.schema.TransactionLogKey;
 import barnabas.coordinator.schema.TransactionLogValue;
 import barnabas.wire.Reader;
+import barnabas.wire.StreamsGroupHeartbeatRequest.KeyValue;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedSet;
@@ -55,7 +56,9 @@ public final class TransactionRecordCodec implements RecordCodec<TransactionEven
         transaction.previous().id(),
         transaction.nextProducerId(),
         transaction.raisesEpoch() ? RAISING : 0,
-        transaction.previous().epoch());
+        transaction.previous().epoch(),
+        transaction.imported().id(),
+        transaction.imported().epoch());
   }
 
   private static Transaction transaction(Reader in) {
@@ -80,6 +83,9 @@ public final class TransactionRecordCodec implements RecordCodec<TransactionEven
         List.copyOf(partitions),
         read.transactionStartTimestampMs(),
         read.transactionLastUpdateTimestampMs(),
-        read.clientTransactionVersion() >= RAISING);
+        read.clientTransactionVersion() >= RAISING,
+        read.importedProducerId() < 0
+            ? ProducerIdentity.NONE
+            : new ProducerIdentity(read.importedProducerId(), read.importedProducerEpoch()));
   }
 }

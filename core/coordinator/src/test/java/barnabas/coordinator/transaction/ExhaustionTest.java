@@ -47,7 +47,8 @@ class ExhaustionTest {
   @BeforeEach
   void beginWithTheLastEpoch() {
     Transaction ongoing =
-        Transaction.empty(LAST, ProducerIdentity.NONE, TIMEOUT_MS, loop.wallMs())
+        Transaction.UNUSED
+            .started(LAST, ProducerIdentity.NONE, TIMEOUT_MS, loop.wallMs())
             .with(FLIGHTS, true, loop.wallMs());
     records.add(codec.encode(new TransactionEvent("t", ongoing)));
     var shared =

@@ -41,6 +41,7 @@ class StoredTransactionsTest {
   }
 
   private static Transaction atEpoch(int epoch) {
-    return Transaction.empty(new ProducerIdentity(1, (short) epoch), ProducerIdentity.NONE, 1, 0);
+    return Transaction.UNUSED.started(
+        new ProducerIdentity(1, (short) epoch), ProducerIdentity.NONE, 1, 0);
   }
 }

@@ -28,6 +28,9 @@ public record StandbyState(
   /// The config of a topic that says why its source's log no longer continues it.
   public static final String DIVERGENCE = "standby.divergence";
 
+  /// The config of a topic that lists the partitions which a promotion has yet to finish.
+  public static final String PENDING_PARTITIONS = "standby.pending.partitions";
+
   /// The topic with the points, and with what waits for a point.
   public static final String STAGING_TOPIC = "_barnabas_standby";
 

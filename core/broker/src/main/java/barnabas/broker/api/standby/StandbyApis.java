@@ -2,6 +2,7 @@ package barnabas.broker.api.standby;
 
 import barnabas.broker.api.common.ApiContext;
 import barnabas.broker.api.common.Handlers;
+import barnabas.broker.api.common.InternalTopicCreation;
 import barnabas.broker.standby.PointQueries;
 import barnabas.wire.ApiKey;
 
@@ -19,5 +20,9 @@ public final class StandbyApis {
         ApiKey.TAKE_STANDBY_POINT,
         new TakeStandbyPointHandler(
             apis.shard(), apis.controller(), new PointQueries(apis.shard(), apis.coordinators())));
+    handlers.add(
+        ApiKey.IMPORT_COMMITS,
+        new ImportCommitsHandler(
+            apis, new InternalTopicCreation(apis, ImportCommitsHandler.TOPIC)));
   }
 }

@@ -25,7 +25,10 @@ public final class StandbyGate {
   /// @return whether the request was refused
   public static boolean refuses(RequestContext context, StandbyState state) {
     ApiKey key = context.key();
-    if (key != ApiKey.IMPORT_RECORDS && key != ApiKey.OFFSET_COMMIT && !AdminAudit.covers(key)) {
+    if (key != ApiKey.IMPORT_RECORDS
+        && key != ApiKey.IMPORT_COMMITS
+        && key != ApiKey.OFFSET_COMMIT
+        && !AdminAudit.covers(key)) {
       return false;
     }
     int epoch = StandbyState.epochOf(context.clientId());
@@ -88,6 +91,7 @@ public final class StandbyGate {
         || key == ApiKey.DELETE_RECORDS
         || key == ApiKey.CREATE_PARTITIONS
         || key == ApiKey.IMPORT_RECORDS
+        || key == ApiKey.IMPORT_COMMITS
         || key == ApiKey.ADOPT_TOPIC;
   }
 }
