@@ -13,6 +13,7 @@ import barnabas.wire.DeleteGroupsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
+import barnabas.wire.OffsetCommitRequest;
 import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.OffsetFetchRequest;
 import barnabas.wire.OffsetFetchResponse;
@@ -92,9 +93,12 @@ abstract class HeldTopicRig {
     var plain = Requests.commit(group, "t", offset);
     var topic = plain.topics().getFirst();
     var partition = topic.partitions().getFirst().withCommittedLeaderEpoch(leaderEpoch);
-    var request = plain.withTopics(List.of(topic.withPartitions(List.of(partition))));
+    commit(plain.withTopics(List.of(topic.withPartitions(List.of(partition)))));
+  }
+
+  void commit(OffsetCommitRequest request) {
     askCoordinator(
-        group,
+        request.groupId(),
         caller ->
             caller
                 .call(request, 9, OffsetCommitResponse.class)

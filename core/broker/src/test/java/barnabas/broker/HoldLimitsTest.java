@@ -6,7 +6,6 @@ import barnabas.broker.measure.Lag;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.Holds;
 import barnabas.wire.ConsumerGroupHeartbeatResponse;
-import barnabas.wire.OffsetCommitResponse;
 import barnabas.wire.Problem;
 import barnabas.wire.ProblemKind;
 import java.util.Map;
@@ -53,17 +52,7 @@ class HoldLimitsTest extends HeldTopicRig {
     create(BY_TIME);
     nodes.createTopic("wide", 100);
     for (int i = 0; i <= 200; i++) {
-      var request = Requests.commit("g" + i, "wide", IntStream.range(0, 100), 0, "");
-      askCoordinator(
-          request.groupId(),
-          caller ->
-              caller
-                  .call(request, 9, OffsetCommitResponse.class)
-                  .topics()
-                  .getFirst()
-                  .partitions()
-                  .getFirst()
-                  .errorCode());
+      commit(Requests.commit("g" + i, "wide", IntStream.range(0, 100), 0, ""));
     }
     nodes.world.runFor(60_000);
     assertThat(problems()).isEmpty();

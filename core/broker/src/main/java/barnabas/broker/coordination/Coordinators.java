@@ -1,6 +1,7 @@
 package barnabas.broker.coordination;
 
 import barnabas.broker.shard.ControllerClient;
+import barnabas.broker.shard.PartitionConfigs;
 import barnabas.broker.shard.Shard;
 import barnabas.coordinator.GroupCoordinator;
 import barnabas.coordinator.GroupRecordCodec;
@@ -18,15 +19,11 @@ import barnabas.coordinator.transaction.TransactionLink;
 import barnabas.coordinator.transaction.TransactionMemory;
 import barnabas.coordinator.transaction.TransactionRecordCodec;
 import barnabas.coordinator.transaction.TransactionSnapshot;
-import barnabas.log.retention.Hold;
 import barnabas.log.retention.TrustedClock;
 import barnabas.metadata.acl.AccessPolicy;
-import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.ClusterDelta;
-import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
-import barnabas.metadata.image.Holds;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.PartitionState;
 import barnabas.metadata.image.Topic;
@@ -89,7 +86,7 @@ public final class Coordinators {
         new ClusterTopics(
             shard.image(),
             AccessPolicy.of(configs.fixed()),
-            topic -> heldAgeMaxMs(configs, shard.image(), topic));
+            topic -> PartitionConfigs.heldAgeMaxMs(configs, shard.image(), topic));
     groups =
         host(
             InternalTopic.CONSUMER_OFFSETS,
@@ -240,12 +237,5 @@ public final class Coordinators {
     public void implicitHoldsChanged() {
       implicitHolds.compareSoon();
     }
-  }
-
-  private static long heldAgeMaxMs(Configs configs, ClusterImage image, String topic) {
-    var own = image.configs(ConfigResource.topic(topic));
-    return Hold.extend(
-        Long.parseLong(configs.topic(image, own, "retention.ms")),
-        Long.parseLong(configs.topic(image, own, Holds.EXTRA_MS)));
   }
 }

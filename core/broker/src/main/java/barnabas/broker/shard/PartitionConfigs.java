@@ -64,6 +64,14 @@ public final class PartitionConfigs {
         holds(configs, image, topic, log));
   }
 
+  /// The age at which a hold on a topic's records gives way; negative if there is none.
+  public static long heldAgeMaxMs(Configs configs, ClusterImage image, String topic) {
+    var own = image.configs(ConfigResource.topic(topic));
+    return Hold.extend(
+        Long.parseLong(configs.topic(image, own, "retention.ms")),
+        Long.parseLong(configs.topic(image, own, Holds.EXTRA_MS)));
+  }
+
   /// @param total has the retention of both tiers together
   private static HoldSettings holds(
       Configs configs, ClusterImage image, String topic, LogSettings total) {

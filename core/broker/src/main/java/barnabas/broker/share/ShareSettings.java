@@ -1,6 +1,6 @@
 package barnabas.broker.share;
 
-import barnabas.log.retention.Hold;
+import barnabas.broker.shard.PartitionConfigs;
 import barnabas.metadata.config.ConfigRange;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.ShareConfigs;
@@ -34,8 +34,7 @@ public record ShareSettings(
   static ShareSettings of(Configs configs, ClusterImage image, String groupId, String topic) {
     var ofTopic = image.configs(ConfigResource.topic(topic));
     long retentionMs = Long.parseLong(configs.topic(image, ofTopic, "retention.ms"));
-    long heldMs =
-        Hold.extend(retentionMs, Long.parseLong(configs.topic(image, ofTopic, Holds.EXTRA_MS)));
+    long heldMs = PartitionConfigs.heldAgeMaxMs(configs, image, topic);
     boolean deletes = configs.topic(image, ofTopic, "cleanup.policy").contains("delete");
     Function<String, String> value = name -> configs.group(image, groupId, name);
     boolean hasDeadLetters = Features.level(image, Features.SHARE_VERSION) >= DEAD_LETTERS_LEVEL;
