@@ -23,14 +23,14 @@ class RefusalMutants {
       delimiter = '|',
       textBlock =
           """
-          admin.deletion.TopicReaders | againstDeletion | SafeDefaultsTest | unreadRecordsOfAHoldAreNeitherDeletedNorTrimmed |
-          admin.deletion.TopicReaders | againstTrim | SafeDefaultsTest | unreadRecordsOfAHoldAreNeitherDeletedNorTrimmed |
-          admin.deletion.TopicReaders | ofOwner | SafeDefaultsTest | aTopicThatAServiceNeedsIsDeletedOnlyByForce |
-          admin.deletion.TopicReaders | ofDeadLetters | SafeDefaultsTest | aTopicWithDeadLettersIsDeletedOnlyByForce |
-          admin.deletion.TopicReaders | againstMorePartitions | SafeDefaultsTest | noGroupSkipsTheFirstRecordsOfANewPartition |
-          admin.deletion.TopicReaders | againstForgetting | SafeQueuesTest | theProgressOfAQueueOrAHoldIsDeletedOnlyByForce |
-          admin.deletion.TopicReaders | unread | SafeQueuesTest | theProgressOfAQueueOrAHoldIsDeletedOnlyByForce |
-          admin.deletion.ServiceReaders | all | SafeDefaultsTest | aTopicThatAServiceNeedsIsDeletedOnlyByForce |
+          admin.deletion.DeletionChecks | againstDeletion | SafeDefaultsTest | unreadRecordsOfAHoldAreNeitherDeletedNorTrimmed |
+          admin.deletion.DeletionChecks | againstTrim | SafeDefaultsTest | unreadRecordsOfAHoldAreNeitherDeletedNorTrimmed |
+          admin.deletion.DeletionChecks | ofOwner | SafeDefaultsTest | aTopicThatAServiceNeedsIsDeletedOnlyByForce |
+          admin.deletion.DeletionChecks | ofDeadLetters | SafeDefaultsTest | aTopicWithDeadLettersIsDeletedOnlyByForce |
+          admin.deletion.PartitionAddition | againstMorePartitions | SafeDefaultsTest | noGroupSkipsTheFirstRecordsOfANewPartition |
+          admin.deletion.DeletionChecks | againstForgetting | SafeQueuesTest | theProgressOfAQueueOrAHoldIsDeletedOnlyByForce |
+          admin.deletion.UnreadRecords | before | SafeQueuesTest | theProgressOfAQueueOrAHoldIsDeletedOnlyByForce |
+          admin.deletion.ServiceReaders | of | SafeDefaultsTest | aTopicThatAServiceNeedsIsDeletedOnlyByForce |
           admin.deletion.ConfigChange | losses | SafeDefaultsTest | aBrokersDefaultIsCheckedForTheTopicsThatInheritIt |
           admin.offsets.OffsetPlan | requireOffset | SafeDefaultsTest | aBareNumberIsAnOffsetOrIsRefused |
           admin.queues.DeadLetterTopic | requireLargeEnough | SafeDefaultsTest | aSinksDeadLetterTopicObeysARuleAndIsCheckedOnlyWhenItsSettingsChange | FOLDER

@@ -3,13 +3,21 @@ package barnabas.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.deletion.DeletionChecks;
+import barnabas.application.ClientThread;
+import barnabas.client.ClientSettings;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +54,43 @@ class SafeQueuesTest extends OneBroker {
     }
 
     assertThat(run("consume mailers.dlq --follow -n 1").done()).containsExactly("mail");
+  }
+
+  @Test
+  void theRoundTripsBeforeADeletionDoNotGrowWithTheTopics() {
+    var settings = Map.of("bootstrap.servers", broker.address);
+    var calls = new AtomicInteger();
+    try (var thread = new ClientThread()) {
+      var counting =
+          new ToolLoop.Tasks() {
+            @Override
+            public <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> task) {
+              calls.incrementAndGet();
+              return thread.ask(task);
+            }
+          };
+      var admin =
+          new BlockingAdmin(
+              new ToolLoop(
+                  thread.loop(),
+                  thread.randomness(),
+                  counting,
+                  thread.connector(settings),
+                  () -> {}),
+              ClientSettings.of(settings));
+      List<Integer> counts = new ArrayList<>();
+      for (String topic : List.of("wide-1", "wide-2", "wide-3")) {
+        run("topics create " + topic).done();
+        run("groups reset wide --to-earliest --execute --topic " + topic).done();
+        run("queues reset wide-queue --to-earliest --execute --topic " + topic).done();
+        calls.set(0);
+
+        assertThat(DeletionChecks.againstGroupDeletion(admin, "wide", "wide-queue")).isEmpty();
+
+        counts.add(calls.get());
+      }
+      assertThat(counts).containsOnly(counts.getFirst());
+    }
   }
 
   @Test

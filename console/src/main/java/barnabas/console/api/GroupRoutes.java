@@ -2,7 +2,7 @@ package barnabas.console.api;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
-import barnabas.admin.deletion.TopicReaders;
+import barnabas.admin.deletion.DeletionChecks;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.offsets.GroupDescription;
 import barnabas.admin.offsets.OffsetPlan;
@@ -179,7 +179,7 @@ final class GroupRoutes {
     String group = call.confirmed("group", deletion.confirm);
     call.user().require(Operation.DELETE, Resource.group(group));
     ApiError.requireForce(
-        deletion.force, () -> TopicReaders.againstGroupDeletion(call.admin(), group));
+        deletion.force, () -> DeletionChecks.againstGroupDeletion(call.admin(), group));
     call.admin().<String>change((one, reply) -> one.groups().delete(group, reply));
   }
 }

@@ -3,8 +3,8 @@ package barnabas.console.api;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.deletion.DeletionChecks;
 import barnabas.admin.deletion.PartitionAddition;
-import barnabas.admin.deletion.TopicReaders;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.offsets.OffsetPlan;
 import barnabas.admin.offsets.OffsetPlan.OffsetMove;
@@ -202,7 +202,7 @@ final class TopicRoutes {
   private static void delete(Call call, TopicDeletion deletion) {
     String name = call.confirmed("topic", deletion.confirm);
     call.user().require(Operation.DELETE, Resource.topic(name));
-    ApiError.requireForce(deletion.force, () -> readers(call).againstDeletion());
+    ApiError.requireForce(deletion.force, () -> checks(call).againstDeletion());
     call.admin().deleteTopic(name);
   }
 
@@ -216,14 +216,14 @@ final class TopicRoutes {
       call.confirmed("topic", trim.confirm);
       call.user().require(Operation.DELETE, Resource.topic(name));
       OffsetPlan confirmed = plan;
-      ApiError.requireForce(trim.force, () -> readers(call).againstTrim(confirmed));
+      ApiError.requireForce(trim.force, () -> checks(call).againstTrim(confirmed));
       plan.deleteRecords(call.admin());
     }
     return new OffsetPreview(plan.moves());
   }
 
-  private static TopicReaders readers(Call call) {
-    return new TopicReaders(call.admin(), call.user().topic(call.path("topic")));
+  private static DeletionChecks checks(Call call) {
+    return new DeletionChecks(call.admin(), call.user().topic(call.path("topic")));
   }
 
   private static int positiveOrDefault(String field, @Nullable Integer count) {

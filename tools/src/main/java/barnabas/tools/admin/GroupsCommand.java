@@ -2,7 +2,7 @@ package barnabas.tools.admin;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
-import barnabas.admin.deletion.TopicReaders;
+import barnabas.admin.deletion.DeletionChecks;
 import barnabas.admin.offsets.Eviction;
 import barnabas.admin.offsets.GroupDescription;
 import barnabas.admin.offsets.OpenTransactions;
@@ -170,7 +170,7 @@ public record GroupsCommand(Terminal terminal) {
       force.check(
           terminal,
           here.dryRun,
-          () -> TopicReaders.againstGroupDeletion(admin, groups.toArray(String[]::new)));
+          () -> DeletionChecks.againstGroupDeletion(admin, groups.toArray(String[]::new)));
       var absent = new ArrayList<String>();
       for (String group : new LinkedHashSet<>(groups)) {
         if (!admin.deleteGroup(group)) {
@@ -217,13 +217,13 @@ public record GroupsCommand(Terminal terminal) {
           terminal,
           here.dryRun,
           () ->
-              TopicReaders.of(
+              DeletionChecks.of(
                       admin,
-                      gone.keySet().stream()
-                          .map(TopicPartition::topic)
-                          .distinct()
-                          .map(topic -> Lookups.existingTopic(admin, topic)))
-                  .flatMap(readers -> readers.againstForgetting(group).stream())
+                      Lookups.topics(
+                          admin,
+                          gone.keySet().stream().map(TopicPartition::topic).distinct().toList())
+                          .stream())
+                  .flatMap(each -> each.againstForgetting(group).stream())
                   .toList());
       admin.<String>apply((one, reply) -> one.groups().deleteOffsets(group, gone.keySet(), reply));
       gone.forEach(

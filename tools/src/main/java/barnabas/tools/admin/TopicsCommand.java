@@ -4,8 +4,8 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.connection.MissingTopics;
 import barnabas.admin.deletion.ConfigChange;
+import barnabas.admin.deletion.DeletionChecks;
 import barnabas.admin.deletion.PartitionAddition;
-import barnabas.admin.deletion.TopicReaders;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
@@ -281,13 +281,13 @@ public record TopicsCommand(Terminal terminal) {
           terminal,
           here.dryRun,
           () ->
-              TopicReaders.of(
+              DeletionChecks.of(
                       admin,
                       known.topics().values().stream()
                           .filter(
                               topic ->
                                   topics.contains(topic.name()) && topic.error() == ErrorCode.NONE))
-                  .flatMap(readers -> readers.againstDeletion().stream())
+                  .flatMap(each -> each.againstDeletion().stream())
                   .toList());
       for (String topic : new LinkedHashSet<>(topics)) {
         if (absent.contains(topic)) {

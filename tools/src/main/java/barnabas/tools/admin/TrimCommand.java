@@ -3,7 +3,7 @@ package barnabas.tools.admin;
 import static java.util.Objects.requireNonNullElse;
 
 import barnabas.admin.connection.Lookups;
-import barnabas.admin.deletion.TopicReaders;
+import barnabas.admin.deletion.DeletionChecks;
 import barnabas.admin.offsets.OffsetPlan;
 import barnabas.admin.offsets.OffsetTarget;
 import barnabas.admin.text.ToolFailure;
@@ -68,7 +68,7 @@ public final class TrimCommand implements Callable<Integer> {
       if (plan.moves().isEmpty()) {
         throw new ToolFailure(topic + " has no such partition");
       }
-      force.check(terminal, !execute, () -> new TopicReaders(admin, known).againstTrim(plan));
+      force.check(terminal, !execute, () -> new DeletionChecks(admin, known).againstTrim(plan));
       if (execute) {
         plan.changes().deleteRecords(admin);
       }

@@ -1,7 +1,7 @@
 package barnabas.tools.queues;
 
 import barnabas.admin.connection.Lookups;
-import barnabas.admin.deletion.TopicReaders;
+import barnabas.admin.deletion.DeletionChecks;
 import barnabas.admin.offsets.OffsetPlan;
 import barnabas.admin.offsets.OffsetTarget;
 import barnabas.admin.queues.QueueReport;
@@ -187,7 +187,7 @@ public record QueuesCommand(Terminal terminal) {
       if (!QueueReport.describe(admin, group).members().isEmpty()) {
         throw new ToolFailure(group + " has workers; stop them first");
       }
-      force.check(terminal, here.dryRun, () -> TopicReaders.againstGroupDeletion(admin, group));
+      force.check(terminal, here.dryRun, () -> DeletionChecks.againstGroupDeletion(admin, group));
       var settings = new TreeMap<String, @Nullable String>();
       QueueSettings.keysSet(admin, List.of(group))
           .getOrDefault(group, List.of())

@@ -7,7 +7,6 @@ import barnabas.metadata.config.ConfigRange;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.config.Verdict;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,14 +38,20 @@ public final class Holds {
   /// SQL queries.
   public static List<String> of(ClusterImage image, String topic) {
     Map<String, String> own = image.configs(ConfigResource.topic(topic));
-    boolean ofTable = isHeldByTable(own);
     Set<String> queues =
         image.topic(topic) instanceof Topic known ? image.implicitHolds().of(known.id()) : Set.of();
-    if ((!ofTable && !own.containsKey(GROUPS) && queues.isEmpty()) || !areInForce(image, topic)) {
+    if ((!isHeldByTable(own) && !own.containsKey(GROUPS) && queues.isEmpty())
+        || !areInForce(image, topic)) {
       return List.of();
     }
-    return Stream.of(named(own), ofTable ? List.of(tableGroup(topic)) : List.<String>of(), queues)
-        .flatMap(Collection::stream)
+    return Stream.concat(configured(topic, own).stream(), queues.stream()).distinct().toList();
+  }
+
+  /// The holds that follow from a topic's configs: the groups that it names, and its table's
+  /// writer.
+  public static List<String> configured(String topic, Map<String, String> own) {
+    return Stream.concat(
+            named(own).stream(), isHeldByTable(own) ? Stream.of(tableGroup(topic)) : Stream.empty())
         .distinct()
         .toList();
   }

@@ -23,6 +23,15 @@ public final class Lookups {
     return MissingTopics.isAbsent(answer, name) ? null : answer.topic(name);
   }
 
+  /// Those of these topics that exist, in one request.
+  public static List<Topology.Topic> topics(BlockingAdmin admin, List<String> names) {
+    Topology answer = admin.ask((one, reply) -> one.describe(names, reply));
+    return names.stream()
+        .filter(name -> !MissingTopics.isAbsent(answer, name))
+        .map(answer.topics()::get)
+        .toList();
+  }
+
   /// @throws ToolFailure if the topic does not exist or cannot be described
   public static Topology.Topic existingTopic(BlockingAdmin admin, String name) {
     Topology.Topic topic = topic(admin, name);

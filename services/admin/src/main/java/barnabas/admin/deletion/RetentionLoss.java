@@ -88,7 +88,8 @@ final class RetentionLoss {
     List<String> ended = new ArrayList<>(before.holds());
     ended.removeAll(after.holds());
     if (!ended.isEmpty() && (after.ms() >= 0 || after.bytes() >= 0 || after.compacts())) {
-      lines.addAll(new TopicReaders(admin, topic, groups).againstRelease(ended));
+      lines.addAll(
+          new DeletionChecks(new TopicReaders(admin, topic, groups)).againstRelease(ended));
     }
     long expired = countBefore(firstKept(after));
     // Expired records stay while their segment has newer ones, so a shorter time counts them all.

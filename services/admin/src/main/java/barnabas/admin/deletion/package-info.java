@@ -1,4 +1,4 @@
 /// Finds out what a deletion or a change of configs would destroy, for the commands and the
-/// console. Start with `TopicReaders`.
+/// console. Start with `DeletionChecks`.
 @org.jspecify.annotations.NullMarked
 package barnabas.admin.deletion;

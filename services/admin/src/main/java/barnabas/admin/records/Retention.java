@@ -2,6 +2,7 @@ package barnabas.admin.records;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.client.ConfigAdmin;
+import barnabas.metadata.config.ConfigRange;
 import barnabas.metadata.image.Holds;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.wire.CreateTopicsResponse.CreatableTopicResult;
@@ -12,7 +13,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The configs that decide which records a topic keeps. Absent keys have their built-in defaults.
@@ -46,6 +47,19 @@ public record Retention(String topic, Map<String, String> configs) {
             DescribeConfigsResult.DEFAULT,
             (one, reply) -> one.configs().describe(ConfigAdmin.Resource.topic(topic), reply));
     return described.configs().isEmpty() ? null : of(topic, described.configs());
+  }
+
+  /// The same for several topics, in one request. Those that the broker does not tell are absent.
+  public static Map<String, Retention> ifAllowed(BlockingAdmin admin, List<String> topics) {
+    List<DescribeConfigsResult> described =
+        admin.askUnless(
+            List.of(ErrorCode.UNSUPPORTED_VERSION),
+            List.of(),
+            (one, reply) -> one.configs().describeAll(ConfigAdmin.Kind.TOPIC, topics, reply));
+    return described.stream()
+        .filter(each -> each.errorCode() == ErrorCode.NONE.code() && !each.configs().isEmpty())
+        .map(each -> of(each.resourceName(), each.configs()))
+        .collect(Collectors.toMap(Retention::topic, each -> each));
   }
 
   /// That of a topic, or that which the topic would be created with. A producer needs no permission
@@ -89,22 +103,16 @@ public record Retention(String topic, Map<String, String> configs) {
   }
 
   public boolean isTiered() {
-    return isTrue(TierConfigs.ENABLE);
+    return ConfigRange.isTrue(configs, TierConfigs.ENABLE);
   }
 
   public boolean hasTable() {
-    return isTrue(Holds.TABLE);
+    return ConfigRange.isTrue(configs, Holds.TABLE);
   }
 
   /// The groups for which retention waits.
   public List<String> holds() {
-    Stream<String> named =
-        Stream.of(configs.getOrDefault(Holds.GROUPS, "").split(",", -1)).map(String::strip);
-    Stream<String> table =
-        hasTable() && (isTrue(Holds.OF_TABLE) || !configs.containsKey(Holds.OF_TABLE))
-            ? Stream.of(Holds.tableGroup(topic))
-            : Stream.empty();
-    return Stream.concat(named, table).filter(each -> !each.isEmpty()).distinct().toList();
+    return Holds.configured(topic, configs);
   }
 
   /// Whether a stored record with this timestamp is past the retention.
@@ -125,9 +133,5 @@ public record Retention(String topic, Map<String, String> configs) {
 
   private boolean hasPolicy(String policy) {
     return configs.getOrDefault(POLICY, "delete").contains(policy);
-  }
-
-  private boolean isTrue(String key) {
-    return Boolean.parseBoolean(configs.getOrDefault(key, "").strip());
   }
 }
