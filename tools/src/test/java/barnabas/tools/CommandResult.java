@@ -28,23 +28,27 @@ public record CommandResult(int code, String out, String err) {
   /// For a broker that runs. By default, a command gives up if the broker's first response takes
   /// two seconds. A command with a file of properties or a request timeout runs unchanged.
   public static CommandResult patiently(String input, String... args) {
+    return of(input, withLongTimeouts(args));
+  }
+
+  static String[] withLongTimeouts(String... args) {
     List<String> all = new ArrayList<>(List.of(args));
     if (all.stream().noneMatch(arg -> arg.matches("(--command-config|request\\.timeout).*"))) {
       all.add("--property=request.timeout.ms=30000");
       all.add("--property=socket.connection.setup.timeout.ms=30000");
       all.add("--property=connection.silence.ms=30000");
     }
-    return of(input, all.toArray(String[]::new));
+    return all.toArray(String[]::new);
   }
 
-  /// Repeats a command whose lookup of names gives up after a short time, until the result has the
-  /// names. After a minute, returns the last result.
+  /// Repeats a command that gives up after a short time, until it has come far enough. After a
+  /// minute, returns the last result.
   public static CommandResult repeatedUntil(
-      Predicate<CommandResult> hasNames, Supplier<CommandResult> command) {
+      Predicate<CommandResult> hasComeFarEnough, Supplier<CommandResult> command) {
     long beganNanos = System.nanoTime();
     while (true) {
       CommandResult result = command.get();
-      if (hasNames.test(result) || System.nanoTime() - beganNanos > 60_000_000_000L) {
+      if (hasComeFarEnough.test(result) || System.nanoTime() - beganNanos > 60_000_000_000L) {
         return result;
       }
     }

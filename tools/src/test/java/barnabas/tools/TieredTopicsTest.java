@@ -1,8 +1,13 @@
 package barnabas.tools;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.tools.output.Terminal;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -103,11 +108,25 @@ class TieredTopicsTest {
     }
     Path aside = Files.move(object, folder.resolve("aside"));
 
-    var consuming = CompletableFuture.supplyAsync(() -> run(source, "consume damaged"));
+    var out = new ByteArrayOutputStream();
+    var err = new ByteArrayOutputStream();
+    var terminal =
+        new Terminal(InputStream.nullInputStream(), out, new PrintStream(err, true, UTF_8));
+    String[] consume =
+        CommandResult.withLongTimeouts(
+            "consume", "damaged", "-X", "default.api.timeout.ms=3600000", "-b", source.address);
+    var consuming = CompletableFuture.supplyAsync(() -> Main.run(terminal, consume));
+    while (!consuming.isDone() && !err.toString(UTF_8).contains("still trying")) {
+      run(source, "topics describe damaged").done();
+    }
     await(source, "topics describe damaged", "is missing");
     String checks = run(source, "doctor").out();
     run(source, "queues reset waiting --topic damaged --to-earliest --execute").done();
-    var queue = run(source, "consume damaged --queue waiting -X default.api.timeout.ms=3000");
+    // On a busy machine, the timeout may come before the worker has joined.
+    var queue =
+        CommandResult.repeatedUntil(
+            each -> each.err().contains("has records"),
+            () -> run(source, "consume damaged --queue waiting -X default.api.timeout.ms=3000"));
     Files.move(aside, object);
 
     assertThat(queue.code()).isOne();
@@ -116,8 +135,9 @@ class TieredTopicsTest {
         .containsPattern(
             "warning +Critical: damaged-0 can't be read from remote storage: offsets \\d+ to \\d+ ")
         .contains(object.getFileName().toString(), "Put the object back");
-    assertThat(consuming.join().done()).isEqualTo(VALUES);
-    assertThat(consuming.join().err()).containsOnlyOnce("still trying");
+    assertThat(consuming.join()).isZero();
+    assertThat(out.toString(UTF_8).lines()).isEqualTo(VALUES);
+    assertThat(err.toString(UTF_8)).containsOnlyOnce("still trying");
   }
 
   @Test

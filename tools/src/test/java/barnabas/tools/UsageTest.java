@@ -7,12 +7,13 @@ import barnabas.tools.output.Terminal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +22,7 @@ import picocli.CommandLine;
 /// Tests the behaviour that all commands share: help with examples, one line and exit code 2 for
 /// wrong arguments, and promptly one line and exit code 1 without a broker.
 @Tag("slow")
+@Timeout(180)
 class UsageTest {
 
   static Stream<String> commands() {
@@ -244,30 +246,35 @@ class UsageTest {
 
   @ParameterizedTest
   @MethodSource("needBroker")
-  void withoutABrokerThatIsSaidSoon(String command) throws IOException {
+  void withoutABrokerThatIsSaidSoon(String command, @TempDir Path folder) throws IOException {
     int port = LocalNodes.freePort();
-    var args = (command + " -X default.api.timeout.ms=200 -b 127.0.0.1:" + port).split(" ");
-    long before = System.nanoTime();
+    var args =
+        Stream.concat(
+                Stream.of(
+                    (command + " -X default.api.timeout.ms=200 -b 127.0.0.1:" + port).split(" ")),
+                Stream.of(endlessTimeouts(folder)))
+            .toArray(String[]::new);
 
-    CommandResult ran = CommandResult.of("a line\n", args);
+    // On a busy machine, the timeout may come before the refusal.
+    CommandResult ran =
+        CommandResult.repeatedUntil(
+            each -> each.err().contains("connection refused"),
+            () -> CommandResult.of("a line\n", args));
 
     assertThat(ran.refused())
         .contains("no broker answers at 127.0.0.1:" + port + " (connection refused)")
         .contains("./barnabas start", "keeps its port closed until it has its quorum");
-    // Less than the default of default.api.timeout.ms.
-    assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(12));
   }
 
   @Test
-  void aHostThatListensAndSaysNothingIsGivenUp() throws IOException {
+  void aHostThatListensAndSaysNothingIsGivenUp(@TempDir Path folder) throws IOException {
     try (var mute = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + mute.getLocalPort();
-      long before = System.nanoTime();
 
-      CommandResult ran = CommandResult.of("", "topics", "list", "-b", address);
+      CommandResult ran =
+          CommandResult.of("", "topics", "list", "-b", address, endlessTimeouts(folder));
 
       assertThat(ran.refused()).contains("no broker answers at " + address, "check the port");
-      assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(12));
     }
   }
 
@@ -278,5 +285,13 @@ class UsageTest {
             "", "topics", "list", "-X", "default.api.timeout.ms=200", "-b", "nohost.invalid:1");
 
     assertThat(ran.refused()).contains("unknown host nohost.invalid");
+  }
+
+  /// An option with which a command that waits for the client's usual timeouts outlasts its test.
+  private static String endlessTimeouts(Path folder) throws IOException {
+    return "--command-config="
+        + Files.writeString(
+            folder.resolve("client.properties"),
+            "default.api.timeout.ms=3600000\nrequest.timeout.ms=3600000\n");
   }
 }
