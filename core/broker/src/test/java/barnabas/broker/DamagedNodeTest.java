@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,9 @@ final class DamagedNodeTest {
   private static final Set<String> OF_OTHER_MODULES =
       Set.of(".lock", ".new/", "connect/", "barnabas.fence");
 
+  /// One in so many cases runs without the tag `long`. It is odd, since the orders alternate.
+  private static final int SAMPLE_STEP = 5;
+
   private static final List<String> ORDERS = List.of("132", "312", "123", "213", "231", "321");
 
   @ParameterizedTest
@@ -38,7 +42,7 @@ final class DamagedNodeTest {
   }
 
   static Stream<DamagedNode> aClusterLosesNothing() {
-    return cases(3, ORDERS);
+    return cases(3, ORDERS, true);
   }
 
   @ParameterizedTest
@@ -56,7 +60,18 @@ final class DamagedNodeTest {
   }
 
   static Stream<DamagedNode> aSingleNodeNamesItsLosses() {
-    return cases(1, List.of("1"));
+    return cases(1, List.of("1"), true);
+  }
+
+  @ParameterizedTest
+  @MethodSource
+  @Tag("long")
+  void theSameHoldsInTheOtherCases(DamagedNode each) throws IOException {
+    each.run();
+  }
+
+  static Stream<DamagedNode> theSameHoldsInTheOtherCases() {
+    return Stream.concat(cases(3, ORDERS, false), cases(1, List.of("1"), false));
   }
 
   /// A kind that the workload does not create is not damaged.
@@ -82,10 +97,13 @@ final class DamagedNodeTest {
         .keySet();
   }
 
-  private static Stream<DamagedNode> cases(int count, List<String> orders) {
+  private static Stream<DamagedNode> cases(int count, List<String> orders, boolean ofSample) {
     String only = System.getProperty("barnabas.damage.only", "");
-    return histories(count).stream()
-        .flatMap(history -> cases(history, orders).stream())
+    List<DamagedNode> all =
+        histories(count).stream().flatMap(history -> cases(history, orders).stream()).toList();
+    return IntStream.range(0, all.size())
+        .filter(index -> (index % SAMPLE_STEP == 0) == ofSample)
+        .mapToObj(all::get)
         .filter(each -> each.toString().matches(".*(" + only + ").*"));
   }
 

@@ -35,6 +35,9 @@ class StockClientsTest {
   /// test of its own.
   private static final String SHAPES = "shapes";
 
+  /// These start many JVMs or a large one, and use the Java client that other suites cover.
+  private static final Set<String> COSTLY = Set.of("cluster-tools", "secured", "spring-kafka");
+
   @TestFactory
   Stream<DynamicContainer> theJavaClientAndLibrdkafkaBehaveAsDocumented() {
     return quickSuites(MAIN::contains);
@@ -43,7 +46,14 @@ class StockClientsTest {
   @TestFactory
   @Tag("slow")
   Stream<DynamicContainer> otherClientsBehaveAsDocumented() {
-    return quickSuites(name -> !MAIN.contains(name) && !name.equals(SHAPES));
+    return quickSuites(
+        name -> !MAIN.contains(name) && !COSTLY.contains(name) && !name.equals(SHAPES));
+  }
+
+  @TestFactory
+  @Tag("long")
+  Stream<DynamicContainer> furtherToolsAndFrameworksBehaveAsDocumented() {
+    return quickSuites(COSTLY::contains);
   }
 
   @TestFactory

@@ -30,8 +30,9 @@ final class SimTest {
   /// The same in each run; those of a longer one come from all over their range.
   private static final int FIRST_SEEDS = 200;
 
-  private static final int FEW_SINGLE_NODES = 24;
-  private static final int FEW_CLUSTERS = 6;
+  private static final int FEW_SINGLE_NODES = 12;
+  private static final int FEW_CLUSTERS = 3;
+  private static final int FEW_MIXED = 3;
   private static final int EMPTY_DISKS = 10;
   private static final int CLUSTERS = 40;
   private static final int SECURED = 3;
@@ -46,9 +47,11 @@ final class SimTest {
   @Tag("slow")
   void singleNodesAndClustersKeepEveryGuaranteeWithTheFirstFewSeeds() {
     LongStream seeds =
-        LongStream.concat(
-            LongStream.range(0, FEW_SINGLE_NODES).map(SimTest::seed),
-            LongStream.range(0, FEW_CLUSTERS).map(index -> Seeds.CLUSTERS.first() + index));
+        Stream.of(
+                LongStream.range(0, FEW_SINGLE_NODES).map(SimTest::seed),
+                LongStream.range(0, FEW_CLUSTERS).map(index -> Seeds.CLUSTERS.first() + index),
+                LongStream.range(0, FEW_MIXED).map(index -> Seeds.MIXED.first() + index))
+            .flatMapToLong(each -> each);
 
     RunStatistics tally = play(LongStream.of(seeds.toArray()));
 
@@ -116,7 +119,7 @@ final class SimTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void clustersWithMixedFeaturesKeepEveryPromise() {
     RunStatistics tally =
         play(LongStream.range(0, MIXED).map(index -> Seeds.MIXED.first() + index));

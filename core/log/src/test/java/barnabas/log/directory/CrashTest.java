@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests a log directory's durability over many seeds, however its process ends. After each start,
 /// every acknowledged batch is present byte for byte, nothing else is served, and data that was
@@ -27,27 +28,35 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 final class CrashTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 200);
+  private static final int FEW_SEEDS = Math.min(SEEDS, 40);
   private static final int MUTANT_SEEDS = 40;
   private static final int LIVES = 6;
 
   @Test
   void whatWasAcknowledgedSurvivesKillsAndPowerCutsAtAnyStep() {
-    assertThat(runSeeds(Kind.CRASHES)).isGreaterThan(SEEDS * 50L);
+    assertThat(runSeeds(Kind.CRASHES, FEW_SEEDS)).isGreaterThan(FEW_SEEDS * 50L);
   }
 
   @Test
   void whatWasAcknowledgedSurvivesFailedSyncsAndWritesAndFullDisks() {
-    assertThat(runSeeds(Kind.FAILURES)).isPositive();
+    assertThat(runSeeds(Kind.FAILURES, FEW_SEEDS)).isPositive();
   }
 
   @Test
   void damageAtRestIsReportedOrWithoutEffect() {
-    assertThat(runSeeds(Kind.DAMAGE)).isPositive();
+    assertThat(runSeeds(Kind.DAMAGE, FEW_SEEDS)).isPositive();
   }
 
   @Test
   void allOfItTogetherCostsNothingButWhatWasDamaged() {
-    assertThat(runSeeds(Kind.STORMS)).isPositive();
+    assertThat(runSeeds(Kind.STORMS, FEW_SEEDS)).isPositive();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("long")
+  void theSameHoldsWithMoreSeeds(Kind kind) {
+    assertThat(runSeeds(kind, SEEDS)).isGreaterThan(kind == Kind.CRASHES ? SEEDS * 50L : 0);
   }
 
   /// Beyond those that run anyway.
@@ -129,10 +138,10 @@ final class CrashTest {
   }
 
   /// @return offsets that were acknowledged
-  private static long runSeeds(Kind kind) {
+  private static long runSeeds(Kind kind, int seeds) {
     return LongStream.concat(
-            LongStream.range(0, SEEDS),
-            LongStream.range(0, SEEDS / 2).map(seed -> CrashRig.VOLUME_SEEDS + seed))
+            LongStream.range(0, seeds),
+            LongStream.range(0, seeds / 2).map(seed -> CrashRig.VOLUME_SEEDS + seed))
         .parallel()
         .map(seed -> run(seed, kind, CrashTrace.UNTOLD))
         .sum();
