@@ -58,6 +58,7 @@
     <module>services/sql/server</module>
     <module>services/tables/catalog</module>
     <module>services/tables/writer</module>
+    <module>services/copy</module>
     <module>services/buckets/s3</module>
     <module>services/buckets/azure</module>
     <module>host</module>
@@ -156,6 +157,7 @@
       <dependency><groupId>dev.barnabas</groupId><artifactId>host</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>application</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>admin</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.barnabas</groupId><artifactId>copy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>tools</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.barnabas</groupId><artifactId>testkit</artifactId><version>${project.version}</version></dependency>

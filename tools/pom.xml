@@ -38,6 +38,7 @@
     <dependency><groupId>dev.barnabas</groupId><artifactId>application</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>admin</artifactId></dependency>
     <dependency><groupId>dev.barnabas</groupId><artifactId>tables-catalog</artifactId></dependency>
+    <dependency><groupId>dev.barnabas</groupId><artifactId>copy</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.github.java-diff-utils</groupId><artifactId>java-diff-utils</artifactId></dependency>

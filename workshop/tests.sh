@@ -74,6 +74,7 @@ tests_for() {
       runtime/node) tests_of host ;;
       services/tables/catalog) tests_of services/tables/writer ;;
       services/admin) tests_of tools console ;;
+      services/copy) tests_of tools | grep -E '/(backup|standby|transfer)/' ;;
     esac
   done | sort -u
 }

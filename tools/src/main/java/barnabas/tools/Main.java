@@ -8,6 +8,7 @@ import barnabas.process.PasswordOptions;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.MessageStreams;
 import barnabas.tools.output.Terminal;
+import barnabas.tools.transfer.Remedies;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -120,7 +121,7 @@ public final class Main {
   private static int failed(Exception problem, CommandLine command) throws Exception {
     if (problem instanceof ToolFailure failure) {
       String help = failure.exitCode() == ToolFailure.USAGE ? seeHelp(command) : "";
-      printError(command, failure.getMessage() + help);
+      printError(command, Remedies.explain(failure) + help);
       return failure.exitCode();
     }
     if (problem instanceof UncheckedIOException

@@ -5,11 +5,12 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.Endpoint;
 import barnabas.record.BatchBuilder;
 import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.Endpoints;
 import barnabas.wire.Uuid;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -25,7 +26,7 @@ public final class CraftedLogs implements AutoCloseable {
     this.broker = broker;
     var options = new ConnectionOptions();
     options.bootstrap = broker.address;
-    endpoint = Endpoint.patient(options, _ -> {});
+    endpoint = Endpoints.patient(options, _ -> {});
   }
 
   /// Creates a topic without retention.

@@ -2,18 +2,24 @@ package barnabas.tools.backup;
 
 import barnabas.admin.deletion.ServiceReaders;
 import barnabas.admin.text.Counts;
+import barnabas.admin.text.Progress;
 import barnabas.admin.text.Sizes;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Topology;
 import barnabas.client.UserAdmin;
+import barnabas.copy.backup.BackupRun;
+import barnabas.copy.backup.Maintenance;
+import barnabas.copy.backup.Manifest;
+import barnabas.copy.backup.Repository;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Names;
 import barnabas.tools.connection.ChangeOptions;
-import barnabas.tools.output.Progress;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.transfer.Endpoint;
-import barnabas.tools.transfer.Notes;
-import barnabas.tools.transfer.TopicSelection;
+import barnabas.tools.transfer.CopyOptions;
+import barnabas.tools.transfer.Endpoints;
+import barnabas.tools.transfer.TerminalReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +52,7 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Mixin RepositoryOptions place = new RepositoryOptions();
   @Mixin ChangeOptions connecting = new ChangeOptions();
-  @Mixin TopicSelection selection = new TopicSelection();
+  @Mixin CopyOptions.Topics selection = new CopyOptions.Topics();
 
   @Option(
       names = "--full",
@@ -77,13 +83,13 @@ public final class BackupCommand implements Callable<Integer> {
       showTopics();
       return 0;
     }
-    var notes = new Notes(terminal, "backup");
-    try (Endpoint cluster = Endpoint.patient(connecting, notes::add);
+    var report = new TerminalReport(terminal, "backup");
+    try (Endpoint cluster = Endpoints.patient(connecting, report::note);
         Repository repository = place.open(true)) {
-      var run = new BackupRun(cluster, repository, notes);
+      var run = new BackupRun(cluster, repository, report);
       Manifest manifest;
       try (Progress progress = terminal.progress()) {
-        manifest = run.run(selection, full, progress);
+        manifest = run.run(selection.value(), full, progress);
       }
       terminal.result(
           "backup %s: %s with %s, of which %s are new"
@@ -104,7 +110,7 @@ public final class BackupCommand implements Callable<Integer> {
       if (!run.leftOut().isEmpty()) {
         throw new ToolFailure(
             "the backup is stored, but these topics are left out until their import or restore is finished: %s; --exclude accepts that"
-                .formatted(Notes.list(run.leftOut())));
+                .formatted(Names.list(run.leftOut())));
       }
       return 0;
     }
@@ -113,14 +119,15 @@ public final class BackupCommand implements Callable<Integer> {
   /// Comes before the destination is opened, since its first backup decides on encryption.
   private void requireNoSecrets() {
     List<String> secrets = new ArrayList<>();
-    try (Endpoint cluster = Endpoint.patient(connecting, new Notes(terminal, "backup")::add)) {
+    try (Endpoint cluster =
+        Endpoints.patient(connecting, new TerminalReport(terminal, "backup")::note)) {
       List<UserAdmin.Credential> users =
           cluster.ask((one, reply) -> new UserAdmin(one).list(reply));
       if (!users.isEmpty()) {
         secrets.add("the hashes of users' passwords");
       }
       String connectors = ServiceReaders.CONNECT_CONFIGS;
-      if (selection.has(connectors) && cluster.describe().topic(connectors) != null) {
+      if (selection.value().has(connectors) && cluster.describe().topic(connectors) != null) {
         secrets.add("the passwords of connectors");
       }
     }
@@ -134,9 +141,9 @@ public final class BackupCommand implements Callable<Integer> {
   private void showTopics() {
     try (var admin = connecting.admin()) {
       Topology all = admin.ask((one, reply) -> one.describe(null, reply));
-      selection.requireFound(all.topics().keySet(), "the cluster");
+      selection.value().requireFound(all.topics().keySet(), "the cluster");
       all.topics().values().stream()
-          .filter(topic -> !topic.internal() && selection.has(topic.name()))
+          .filter(topic -> !topic.internal() && selection.value().has(topic.name()))
           .forEach(
               topic -> terminal.result("copied " + topic.name(), Map.of("topic", topic.name())));
     }
@@ -180,7 +187,9 @@ public final class BackupCommand implements Callable<Integer> {
       throws IOException {
     try (Repository repository = from.open(false)) {
       List<String> ids = id == null ? repository.requireIds() : List.of(id);
-      return new Maintenance(repository, terminal).verify(ids) ? 0 : ToolFailure.REFUSED;
+      return new Maintenance(repository, new TerminalReport(terminal, "backup")).verify(ids)
+          ? 0
+          : ToolFailure.REFUSED;
     }
   }
 
@@ -219,7 +228,7 @@ public final class BackupCommand implements Callable<Integer> {
             ? Long.MAX_VALUE
             : System.currentTimeMillis() - Times.spanMs("--older-than: ", age);
     try (Repository repository = from.open(false)) {
-      var maintenance = new Maintenance(repository, terminal);
+      var maintenance = new Maintenance(repository, new TerminalReport(terminal, "backup"));
       if (execute && !allowsUnfinished) {
         maintenance.requireNoRunningBackup(System.currentTimeMillis());
       }

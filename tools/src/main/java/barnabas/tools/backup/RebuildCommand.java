@@ -2,14 +2,15 @@ package barnabas.tools.backup;
 
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.rebuild.RebuildPlan;
+import barnabas.copy.rebuild.RebuildRun;
+import barnabas.copy.state.TargetTopics;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.transfer.AclCheck;
-import barnabas.tools.transfer.Endpoint;
-import barnabas.tools.transfer.ExpiredRecords;
-import barnabas.tools.transfer.KeptGroups;
-import barnabas.tools.transfer.Notes;
-import barnabas.tools.transfer.TargetTopics;
+import barnabas.tools.transfer.CopyOptions;
+import barnabas.tools.transfer.Endpoints;
+import barnabas.tools.transfer.TerminalReport;
 import barnabas.world.ObjectStore;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -37,10 +38,10 @@ public final class RebuildCommand implements Callable<Integer> {
   String location = "";
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
-  @Mixin ExpiredRecords expired = new ExpiredRecords();
+  @Mixin CopyOptions.Expired expired = new CopyOptions.Expired();
 
-  @Mixin AclCheck acls = new AclCheck();
-  @Mixin KeptGroups kept = new KeptGroups();
+  @Mixin CopyOptions.Acls acls = new CopyOptions.Acls();
+  @Mixin CopyOptions.Groups kept = new CopyOptions.Groups();
 
   @Option(
       names = "--from",
@@ -83,23 +84,23 @@ public final class RebuildCommand implements Callable<Integer> {
 
   private int rebuild(ObjectStore store) throws IOException {
     RebuildPlan plan = RebuildPlan.read(store, from, connectors);
-    plan.print(terminal, json);
+    new RebuildReport(plan).print(terminal, json);
     if (!execute) {
       terminal.report(json, "nothing was changed; add --execute to do it");
       return 0;
     } else if (!plan.damaged().isEmpty() && !skipsDamaged) {
       throw new ToolFailure("objects are damaged; put them back, or add --skip-damaged");
     }
-    var notes = new Notes(terminal, "rebuild");
-    try (Endpoint target = Endpoint.patient(connecting, notes::add);
-        var _ = notes.onInterruption()) {
-      acls.require(plan.cluster().settings(), target);
+    var report = new TerminalReport(terminal, "rebuild");
+    try (Endpoint target = Endpoints.patient(connecting, report::note);
+        var _ = report.onInterruption()) {
+      acls.value().require(plan.cluster().settings(), target);
       var run =
           new RebuildRun(
-              store, target, plan, new TargetTopics(target, notes, replicationFactor), notes);
+              store, target, plan, new TargetTopics(target, report, replicationFactor), report);
       terminal.report(
           json,
-          run.run(kept, expired, connectors)
+          run.run(kept.value(), expired.value(), connectors)
               ? "rebuilt "
                   + Counts.partitions(plan.logs().size())
                   + "; if the old cluster is gone for good, run 'cluster take-over'"

@@ -2,6 +2,7 @@ package barnabas.tools.backup;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.auth.Secret;
+import barnabas.copy.backup.Repository;
 import barnabas.objects.ObjectStores;
 import barnabas.tools.connection.Passwords;
 import barnabas.world.ObjectStore;

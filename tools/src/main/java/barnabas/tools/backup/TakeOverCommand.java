@@ -3,14 +3,17 @@ package barnabas.tools.backup;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.rebuild.OwnStoreTakeOver;
+import barnabas.copy.rebuild.PredecessorTakeOver;
+import barnabas.copy.state.SchemaCopy;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.schemas.RegistryMerge;
 import barnabas.tools.schemas.RegistryOptions;
-import barnabas.tools.transfer.Endpoint;
-import barnabas.tools.transfer.Notes;
-import barnabas.tools.transfer.SchemaCopy;
+import barnabas.tools.transfer.Endpoints;
+import barnabas.tools.transfer.TerminalReport;
 import barnabas.world.ObjectStore;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -58,19 +61,18 @@ public final class TakeOverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    var notes = new Notes(terminal, "take-over");
-    try (Endpoint target = Endpoint.patient(connecting, notes::add)) {
+    var report = new TerminalReport(terminal, "take-over");
+    try (Endpoint target = Endpoints.patient(connecting, report::note)) {
       var schemas =
-          new SchemaCopy(target, new RegistryMerge(connecting, registry, terminal), notes);
-      var own = new OwnStoreTakeOver(target, schemas, terminal, notes);
+          new SchemaCopy(target, new RegistryMerge(connecting, registry, terminal), report);
+      var own = new OwnStoreTakeOver(target, schemas, report);
       String url = location == null ? own.brokersLocation() : location;
       if (url.isEmpty() && own.needsRemoteStore()) {
         throw ToolFailure.usage("give the brokers' " + TierConfigs.URL);
       }
       try (ObjectStore store = url.isEmpty() ? null : RepositoryOptions.store(url)) {
         if (!own.plan(store, url, keepsOwn, execute)) {
-          new PredecessorTakeOver(requireNonNull(store), target, terminal, notes)
-              .run(force, execute);
+          new PredecessorTakeOver(requireNonNull(store), target, report).run(force, execute);
         } else if (execute && own.losesRecords() && !force) {
           throw new ToolFailure("nothing was changed; add --force to accept these losses");
         } else if (execute) {

@@ -1,5 +1,5 @@
-/// The commands `backup` and `restore` (ADR 28). Start with [BackupRun], and [Repository] for what
-/// is stored.
+/// The commands `backup`, `restore`, `cluster rebuild` and `cluster take-over`. Start with
+/// [BackupCommand].
 @NullMarked
 package barnabas.tools.backup;
 

@@ -8,14 +8,15 @@ import barnabas.admin.facts.ClusterSnapshot;
 import barnabas.admin.facts.DiskSnapshot;
 import barnabas.admin.facts.QuorumSnapshot;
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Names;
+import barnabas.copy.cluster.TopicDefinition;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Json;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.transfer.Endpoint;
-import barnabas.tools.transfer.Notes;
-import barnabas.tools.transfer.TopicDefinition;
+import barnabas.tools.transfer.Endpoints;
 import barnabas.wire.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -166,7 +167,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
   /// @param unreadable gets a line if the topics can't be described
   private Collection<TopicDefinition> topics(List<String> unreadable) {
-    try (Endpoint cluster = Endpoint.of(connecting, "", terminal::message)) {
+    try (Endpoint cluster = Endpoints.of(connecting, "", terminal::message)) {
       return TopicDefinition.of(cluster, cluster.describe(), _ -> true).values();
     } catch (ToolFailure failure) {
       unreadable.add("The topics can't be checked: " + failure.getMessage());
@@ -180,7 +181,7 @@ public final class DoctorCommand implements Callable<Integer> {
         ? List.of()
         : List.of(
             "These topics refuse producers until their import, restore or rebuild is finished: %s."
-                .formatted(Notes.list(closed)));
+                .formatted(Names.list(closed)));
   }
 
   /// @param unchecked gets a line for each broker that is up, but can't be asked

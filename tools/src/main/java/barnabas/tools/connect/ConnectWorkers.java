@@ -2,12 +2,12 @@ package barnabas.tools.connect;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.Durations;
+import barnabas.admin.text.Progress;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.NodeAdmin;
 import barnabas.client.Topology;
 import barnabas.process.ServiceState;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
 import barnabas.wire.DescribeNodeResponse;
 import barnabas.wire.DescribeNodeResponse.ConnectWorker;

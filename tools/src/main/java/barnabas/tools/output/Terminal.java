@@ -1,5 +1,6 @@
 package barnabas.tools.output;
 
+import barnabas.admin.text.Progress;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.InputStream;

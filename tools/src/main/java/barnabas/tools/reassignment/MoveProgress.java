@@ -2,8 +2,8 @@ package barnabas.tools.reassignment;
 
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.Durations;
+import barnabas.admin.text.Progress;
 import barnabas.admin.text.Sizes;
-import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
 import java.util.ArrayDeque;
 import java.util.Collection;

@@ -2,6 +2,7 @@ package barnabas.tools.records;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.text.Progress;
 import barnabas.admin.text.ToolFailure;
 import barnabas.application.Cluster;
 import barnabas.application.Producer;
@@ -12,7 +13,6 @@ import barnabas.client.ProducerSettings;
 import barnabas.client.TopicPartition;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.Units;
-import barnabas.tools.output.Progress;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;

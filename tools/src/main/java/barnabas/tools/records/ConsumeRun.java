@@ -1,8 +1,10 @@
 package barnabas.tools.records;
 
+
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.MissingTopics;
 import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.text.Progress;
 import barnabas.admin.text.ToolFailure;
 import barnabas.admin.text.Utf8;
 import barnabas.client.Admin;
@@ -15,7 +17,6 @@ import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.record.BoundedRecords;
 import barnabas.record.Record;
-import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
 import barnabas.wire.ErrorCode;
 import java.nio.ByteBuffer;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.admin.connection.MissingTopics;
 import barnabas.admin.connection.ToolLoop;
+import barnabas.admin.text.Progress;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.admin.text.Utf8;
@@ -13,7 +14,6 @@ import barnabas.record.Compression;
 import barnabas.record.DueTime;
 import barnabas.record.Header;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.output.Progress;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.schemas.EncodingOptions;

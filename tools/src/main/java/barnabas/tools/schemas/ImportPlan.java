@@ -1,5 +1,6 @@
 package barnabas.tools.schemas;
 
+import barnabas.copy.state.RegistryWriter;
 import barnabas.schemas.Schemas;
 import barnabas.schemas.format.InvalidSchemaException;
 import barnabas.schemas.format.ParsedSchema;
@@ -120,7 +121,7 @@ final class ImportPlan {
     return SchemaVersion.of(
         JsonNodeFactory.instance
             .objectNode()
-            .put("subject", context + RegistryMerge.RESERVED + id)
+            .put("subject", context + RegistryWriter.RESERVED + id)
             .put("version", 1)
             .put("id", id)
             .put("schemaType", "JSON")

@@ -1,7 +1,7 @@
 package barnabas.tools.schemas;
 
+import barnabas.admin.text.Progress;
 import barnabas.admin.text.ToolFailure;
-import barnabas.tools.output.Progress;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
 import com.fasterxml.jackson.databind.JsonNode;

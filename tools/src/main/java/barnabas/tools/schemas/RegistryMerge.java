@@ -1,6 +1,7 @@
 package barnabas.tools.schemas;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.state.RegistryWriter;
 import barnabas.schemas.registry.Settings;
 import barnabas.schemas.store.Mode;
 import barnabas.schemas.store.RegistryState;
@@ -24,14 +25,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Adds versions of another registry to a cluster's, by the rules of `schemas import`. The
 /// versions, configs and modes that the cluster has stay as they are.
-public record RegistryMerge(
-    ConnectionOptions connecting, RegistryOptions where, Terminal terminal) {
+public record RegistryMerge(ConnectionOptions connecting, RegistryOptions where, Terminal terminal)
+    implements RegistryWriter {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /// The prefix of the subject that [#reserve] uses.
-  public static final String RESERVED = "_barnabas_reserved_";
-
-  /// Why the cluster's registry can't be found; null if it can.
+  @Override
   public @Nullable String whyAbsent() {
     try {
       var _ = where.connect(connecting);
@@ -41,8 +39,8 @@ public record RegistryMerge(
     }
   }
 
-  /// The conflicts of these versions and their references with the target.
-  public static List<String> conflicts(
+  @Override
+  public List<String> conflicts(
       RegistryState source, Collection<VersionKey> keys, RegistryState target) {
     List<SchemaVersion> present =
         target.versions().all().stream()
@@ -52,9 +50,7 @@ public record RegistryMerge(
     return new ImportPlan(wanted(source, keys, target), here).conflicts();
   }
 
-  /// Adds these versions and their references.
-  ///
-  /// @return the conflicts; if there are any, nothing was written
+  @Override
   public List<String> add(RegistryState source, Collection<VersionKey> keys, RegistryState target) {
     return write(where.connect(connecting), wanted(source, keys, target));
   }
@@ -68,7 +64,7 @@ public record RegistryMerge(
     return plan.conflicts();
   }
 
-  /// Makes the registry give out only higher ids.
+  @Override
   public void reserve(int id) {
     var wanted = new RegistrySnapshot(List.of(), new TreeMap<>(), new TreeMap<>());
     wanted.lastIds().put("", id);
@@ -115,7 +111,10 @@ public record RegistryMerge(
         && target
             .versions()
             .of(subject)
-            .allMatch(each -> wasInterrupted(target) && hasId(source, each.key(), each.id()));
+            .allMatch(
+                each ->
+                    RegistryWriter.wasInterrupted(target)
+                        && RegistryWriter.hasId(source, each.key(), each.id()));
   }
 
   private static boolean hasCopiedConfig(
@@ -125,18 +124,6 @@ public record RegistryMerge(
             .effectiveConfig(subject)
             .properties()
             .containsAll(new Settings(source).effectiveConfig(subject).properties());
-  }
-
-  /// Whether a registry has a version with this id.
-  public static boolean hasId(RegistryState state, VersionKey key, int id) {
-    var version = state.versions().find(key);
-    return version != null && version.id() == id;
-  }
-
-  /// Whether a merge has left the registry in mode IMPORT, perhaps without the configs of its last
-  /// subjects.
-  public static boolean wasInterrupted(RegistryState target) {
-    return target.modes().get(Subject.parse("")) == Mode.IMPORT;
   }
 
   /// Inherited configs become the subject's own, unless the target has the same defaults.

@@ -1,8 +1,8 @@
 package barnabas.tools.schemas;
 
 import barnabas.admin.text.Counts;
+import barnabas.admin.text.Progress;
 import barnabas.schemas.client.RegistryEndpoint;
-import barnabas.tools.output.Progress;
 import barnabas.tools.output.Terminal;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;

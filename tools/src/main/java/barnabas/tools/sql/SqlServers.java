@@ -2,6 +2,7 @@ package barnabas.tools.sql;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.Durations;
+import barnabas.admin.text.Progress;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin.Resource;
 import barnabas.client.NodeAdmin;
@@ -9,7 +10,6 @@ import barnabas.client.Topology;
 import barnabas.process.ServiceState;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Json;
-import barnabas.tools.output.Progress;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;

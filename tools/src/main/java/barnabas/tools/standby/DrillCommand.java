@@ -5,14 +5,16 @@ import static java.util.Objects.requireNonNull;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.standby.PromotionPlan;
+import barnabas.copy.standby.Site;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.process.text.LauncherName;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.transfer.KeptGroups;
-import barnabas.tools.transfer.Notes;
-import barnabas.tools.transfer.TopicDefinition;
+import barnabas.tools.transfer.CopyOptions;
+import barnabas.tools.transfer.Endpoints;
 import barnabas.wire.DescribeProducersResponse;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.util.List;
@@ -38,7 +40,7 @@ final class DrillCommand implements Callable<Integer> {
   private final Terminal terminal;
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
-  @Mixin KeptGroups kept = new KeptGroups();
+  @Mixin CopyOptions.Groups kept = new CopyOptions.Groups();
 
   @Option(
       names = "--max-age",
@@ -55,7 +57,7 @@ final class DrillCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     long ageMsMax = Times.spanMs("--max-age", maxAge);
-    try (Site site = Site.of(connecting, "", Site.newHolder(), new Notes(terminal, "standby"))) {
+    try (Site site = Endpoints.site(connecting, terminal)) {
       StandbyState state = site.state();
       if (!PromotionPlan.isStandby(state)) {
         throw new ToolFailure(PromotionPlan.whyNoStandby(state));
@@ -98,7 +100,7 @@ final class DrillCommand implements Callable<Integer> {
 
   private void requirePoint(Site site, long ageMsMax) {
     PromotionPlan plan = PromotionPlan.of(site);
-    require(String.join("; ", plan.obstacles(kept, false)));
+    require(String.join("; ", plan.obstacles(kept.value(), false)));
     long nowMs = site.endpoint().wallMs();
     PromoteCommand.describe(plan, nowMs, terminal);
     if (nowMs - requireNonNull(plan.point()).timeMs() > ageMsMax) {

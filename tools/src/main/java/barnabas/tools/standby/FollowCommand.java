@@ -1,13 +1,20 @@
 package barnabas.tools.standby;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.standby.CopierOptions;
+import barnabas.copy.standby.Following;
+import barnabas.copy.standby.Site;
 import barnabas.metadata.image.StandbyState;
 import barnabas.tools.connection.ChangeOptions;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.connection.MarksOutput;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.transfer.Notes;
-import barnabas.tools.transfer.TopicSelection;
+import barnabas.tools.transfer.CopyOptions;
+import barnabas.tools.transfer.Endpoints;
+import barnabas.tools.transfer.TerminalReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,8 +43,26 @@ final class FollowCommand implements Callable<Integer> {
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
   @Mixin SourceOptions from = new SourceOptions();
-  @Mixin TopicSelection selection = new TopicSelection();
-  @Mixin CopierOptions options = new CopierOptions();
+  @Mixin CopyOptions.Topics selection = new CopyOptions.Topics();
+
+  @Option(
+      names = "--replication-factor",
+      paramLabel = "N",
+      description = "For new topics (default: the source's, as far as there are brokers).")
+  int replicationFactor;
+
+  @Option(
+      names = "--keep-user",
+      paramLabel = "USER",
+      description =
+          "A user of the standby whose password and ACLs are not copied or deleted, like those of"
+              + " its super users and of this command's user. May be repeated.")
+  List<String> keptUsers = new ArrayList<>();
+
+  @Option(
+      names = "--no-users",
+      description = "Copy no passwords, so that the source's user needs no ALTER on the cluster.")
+  boolean skipsUsers;
 
   @Option(names = "--once", description = "Stop when one point is stored.")
   boolean once;
@@ -52,10 +77,15 @@ final class FollowCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var notes = new Notes(terminal, "standby");
-    String holder = Following.HOLDER_PREFIX + Site.newHolder();
-    var wanted = new StandbyState.Source("", from.address, selection.text(), options.text());
-    try (Site site = Site.of(connecting, "", holder, notes);
+    var report = new TerminalReport(terminal, "standby");
+    String holder = Following.HOLDER_PREFIX + UUID.randomUUID().toString();
+    var wanted =
+        new StandbyState.Source(
+            "",
+            from.address,
+            selection.value().text(),
+            new CopierOptions(replicationFactor, skipsUsers, keptUsers).text());
+    try (Site site = Endpoints.site(connecting, "", holder, report);
         Site source = awaitSource(site);
         var following =
             new Following(
@@ -84,7 +114,7 @@ final class FollowCommand implements Callable<Integer> {
   private Site awaitSource(Site site) {
     while (true) {
       try {
-        return from.connect(site.holder(), site.notes());
+        return from.connect(site.holder(), site.report());
       } catch (ToolFailure failure) {
         if (once
             || dryRun
@@ -92,7 +122,7 @@ final class FollowCommand implements Callable<Integer> {
             || !site.state().source().address().equals(from.address)) {
           throw failure;
         }
-        site.notes().add(failure.getMessage() + "; retrying");
+        site.report().note(failure.getMessage() + "; retrying");
         site.endpoint().pause(RETRY_MS);
       }
     }

@@ -3,14 +3,18 @@ package barnabas.tools.standby;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.Durations;
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Names;
+import barnabas.copy.standby.Promotion;
+import barnabas.copy.standby.PromotionPlan;
+import barnabas.copy.standby.Site;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.schema.StagedPoint;
 import barnabas.process.text.LauncherName;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.transfer.Endpoint;
-import barnabas.tools.transfer.KeptGroups;
-import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.CopyOptions;
+import barnabas.tools.transfer.Endpoints;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;
@@ -47,7 +51,7 @@ final class PromoteCommand implements Callable<Integer> {
   private final Terminal terminal;
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
-  @Mixin KeptGroups kept = new KeptGroups();
+  @Mixin CopyOptions.Groups kept = new CopyOptions.Groups();
 
   @Option(names = "--execute", description = "Promote it (default: dry run).")
   boolean execute;
@@ -64,17 +68,17 @@ final class PromoteCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (Site site = Site.of(connecting, "", Site.newHolder(), new Notes(terminal, "standby"))) {
+    try (Site site = Endpoints.site(connecting, terminal)) {
       StandbyState state = site.state();
       if (state.isPrimary() && !state.source().id().isEmpty()) {
         if (execute) {
-          new Promotion(site, kept, force).run();
+          new Promotion(site, kept.value(), force).run();
         }
         terminal.result("this cluster is the primary already", Map.of("role", "primary"));
         return 0;
       }
       PromotionPlan plan = PromotionPlan.of(site);
-      plan.require(kept, force);
+      plan.require(kept.value(), force);
       if (execute && !force) {
         plan = awaitSilence(site, plan);
       }
@@ -92,7 +96,7 @@ final class PromoteCommand implements Callable<Integer> {
         terminal.println("nothing was changed; add --execute to promote it");
         return 0;
       }
-      long aborted = new Promotion(site, kept, force).run(plan.state());
+      long aborted = new Promotion(site, kept.value(), force).run(plan.state());
       terminal.result(
           "this cluster is the primary; open transactions were aborted in "
               + Counts.partitions(aborted),
@@ -158,7 +162,7 @@ final class PromoteCommand implements Callable<Integer> {
     if (!plan.uncovered().isEmpty()) {
       terminal.result(
           "these topics are newer than the point or no longer selected, and may lack earlier records too: "
-              + Notes.list(plan.uncovered()),
+              + Names.list(plan.uncovered()),
           Map.of("uncoveredTopics", plan.uncovered()));
     }
     if (!plan.state().source().selection().isEmpty()) {

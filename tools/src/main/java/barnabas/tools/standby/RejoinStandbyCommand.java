@@ -2,13 +2,20 @@ package barnabas.tools.standby;
 
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.standby.Rejoin;
+import barnabas.copy.standby.Site;
+import barnabas.copy.standby.SourceMarkers;
+import barnabas.copy.standby.TopicDivergence;
+import barnabas.copy.standby.UnsentRecords;
 import barnabas.process.text.LauncherName;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.Endpoints;
+import barnabas.tools.transfer.TerminalReport;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,10 +60,10 @@ final class RejoinStandbyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var notes = new Notes(terminal, "standby");
-    String holder = Site.newHolder();
-    try (Site site = Site.of(connecting, "", holder, notes);
-        Site source = from.connect(holder, notes)) {
+    var report = new TerminalReport(terminal, "standby");
+    String holder = UUID.randomUUID().toString();
+    try (Site site = Endpoints.site(connecting, "", holder, report);
+        Site source = from.connect(holder, report)) {
       var rejoin = new Rejoin(site, source, from.address);
       if (rejoin.undoesPromotion() && !undoesPromotion) {
         throw new ToolFailure(
@@ -66,14 +73,14 @@ final class RejoinStandbyCommand implements Callable<Integer> {
       if (!execute) {
         List<TopicDivergence> diverged =
             rejoin.plan().stream().filter(TopicDivergence::hasDiverged).toList();
-        var markers = new SourceMarkers(source.endpoint(), notes, diverged);
+        var markers = new SourceMarkers(source.endpoint(), report, diverged);
         diverged.forEach(each -> print(each, new UnsentRecords(site, markers, each).count()));
         terminal.println("nothing was changed; " + nextStep(rejoin, diverged));
         return 0;
       }
-      rejoin.requireUsable(folder, rejoin::plan);
+      new UnsentFiles(folder).requireUsable(rejoin.site(), rejoin::plan);
       try {
-        rejoin.run(folder).forEach(this::print);
+        rejoin.run(new UnsentFiles(folder)::save).forEach(this::print);
       } catch (ToolFailure failure) {
         throw new ToolFailure(
             failure.code(),
@@ -91,7 +98,7 @@ final class RejoinStandbyCommand implements Callable<Integer> {
   /// A dry run may lack the folder's permissions, as in a container, and still shows the plan.
   private String nextStep(Rejoin rejoin, List<TopicDivergence> plan) {
     try {
-      rejoin.requireUsable(folder, () -> plan);
+      new UnsentFiles(folder).requireUsable(rejoin.site(), () -> plan);
       return "add --execute to make this cluster a standby";
     } catch (ToolFailure unusable) {
       return "--execute would be refused: " + unusable.getMessage();
@@ -100,7 +107,7 @@ final class RejoinStandbyCommand implements Callable<Integer> {
 
   private void print(TopicDivergence divergence, long unsent) {
     String topic = divergence.topic().name();
-    String file = UnsentRecords.fileOf(folder, divergence).toString();
+    String file = new UnsentFiles(folder).fileOf(divergence).toString();
     String saved =
         unsent == 0
             ? "it has no unsent records"

@@ -1,7 +1,9 @@
 package barnabas.tools.standby;
 
+import barnabas.copy.cluster.Report;
+import barnabas.copy.standby.Site;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.Endpoints;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -22,7 +24,8 @@ final class SourceOptions {
   @Nullable String config;
 
   /// @param holder see [Site#holder]
-  Site connect(String holder, Notes notes) {
-    return Site.of(ConnectionOptions.ofSource(address, config), "the primary: ", holder, notes);
+  Site connect(String holder, Report report) {
+    return Endpoints.site(
+        ConnectionOptions.ofSource(address, config), "the primary: ", holder, report);
   }
 }

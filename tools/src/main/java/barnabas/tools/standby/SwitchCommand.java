@@ -1,14 +1,19 @@
 package barnabas.tools.standby;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Names;
+import barnabas.copy.standby.Site;
+import barnabas.copy.standby.Switchover;
 import barnabas.process.text.LauncherName;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
-import barnabas.tools.transfer.KeptGroups;
-import barnabas.tools.transfer.Notes;
+import barnabas.tools.transfer.CopyOptions;
+import barnabas.tools.transfer.Endpoints;
+import barnabas.tools.transfer.TerminalReport;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +36,7 @@ final class SwitchCommand implements Callable<Integer> {
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
   @Mixin SourceOptions from = new SourceOptions();
-  @Mixin KeptGroups kept = new KeptGroups();
+  @Mixin CopyOptions.Groups kept = new CopyOptions.Groups();
 
   @Option(names = "--execute", description = "Swap the roles (default: dry run).")
   boolean execute;
@@ -50,12 +55,12 @@ final class SwitchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var notes = new Notes(terminal, "standby");
-    String holder = Site.newHolder();
-    try (Site standby = Site.of(connecting, "", holder, notes);
-        Site primary = from.connect(holder, notes)) {
+    var report = new TerminalReport(terminal, "standby");
+    String holder = UUID.randomUUID().toString();
+    try (Site standby = Endpoints.site(connecting, "", holder, report);
+        Site primary = from.connect(holder, report)) {
       String address = connecting.given().getOrDefault(ConnectionOptions.SERVERS, "");
-      var switchover = new Switchover(primary, standby, address, kept);
+      var switchover = new Switchover(primary, standby, address, kept.value());
       Switchover.Roles roles = cancel ? switchover.readPair() : switchover.check();
       String winner = cancel ? from.address : address;
       String loser = cancel ? address : from.address;
@@ -71,7 +76,7 @@ final class SwitchCommand implements Callable<Integer> {
       if (!unselected.isEmpty()) {
         terminal.result(
             "these topics are not copied; they stay at %s, and refuse producers too: %s"
-                .formatted(from.address, Notes.list(unselected)),
+                .formatted(from.address, Names.list(unselected)),
             Map.of("unselectedTopics", unselected));
       }
       if (!cancel && roles.from().isPrimary()) {
@@ -102,11 +107,11 @@ final class SwitchCommand implements Callable<Integer> {
     if (!running.isEmpty() && execute && !allowsRepeats) {
       throw new ToolFailure(
           "the groups %s have members at the primary, and would repeat what they read there after the switch; stop them, or give --allow-repeats"
-              .formatted(Notes.list(running)));
+              .formatted(Names.list(running)));
     } else if (!running.isEmpty()) {
       terminal.result(
           "these groups have members at the primary, and will repeat what they read there after the switch: "
-              + Notes.list(running),
+              + Names.list(running),
           Map.of("runningGroups", running));
     }
     if (!trouble.isEmpty()) {

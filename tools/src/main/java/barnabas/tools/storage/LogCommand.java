@@ -1,12 +1,12 @@
 package barnabas.tools.storage;
 
+import barnabas.admin.text.Progress;
 import barnabas.admin.text.ToolFailure;
 import barnabas.log.file.Damage;
 import barnabas.log.file.LogId;
 import barnabas.log.recovery.ExpectedRecovery;
 import barnabas.log.recovery.LogInspection;
 import barnabas.tools.output.Json;
-import barnabas.tools.output.Progress;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import java.io.IOException;

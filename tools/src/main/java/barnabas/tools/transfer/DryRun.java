@@ -9,6 +9,15 @@ import barnabas.client.AclAdmin;
 import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
 import barnabas.client.UserAdmin;
+import barnabas.copy.cluster.Names;
+import barnabas.copy.cluster.Report;
+import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.imports.ImportContext;
+import barnabas.copy.imports.ImportPlan;
+import barnabas.copy.state.ClusterSettings;
+import barnabas.copy.state.DefaultAccess;
+import barnabas.copy.state.GroupOffsets;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
 import barnabas.wire.CreateAclsRequest.AclCreation;
@@ -18,9 +27,9 @@ import java.util.Map;
 import java.util.Set;
 
 /// Says what an import would copy, and what it can't.
-record DryRun(ImportContext context, ImportPlan plan) {
+record DryRun(ImportContext context, ImportPlan plan, Terminal terminal) {
   void print() {
-    Terminal terminal = context.terminal();
+
     List<TopicPartition> partitions = TopicDefinition.partitionsOf(plan.sources().values());
     Map<TopicPartition, Long> starts = context.source().startOffsets(partitions);
     Map<TopicPartition, Long> ends = context.source().endOffsets(partitions);
@@ -39,7 +48,7 @@ record DryRun(ImportContext context, ImportPlan plan) {
           plan.targets().containsKey(topic.name()) ? "importing" : "new");
     }
     table.print(terminal.out(), false, "no topic would be copied");
-    List<GroupOffsets> groups = GroupOffsets.of(context.source(), partitions, context.notes());
+    List<GroupOffsets> groups = GroupOffsets.of(context.source(), partitions, context.report());
     terminal.println("");
     terminal.println("also the offsets of " + Counts.of(groups.size(), "group"));
     if (!context.selection().namesTopics()) {
@@ -63,45 +72,45 @@ record DryRun(ImportContext context, ImportPlan plan) {
     List<String> users = credentials.stream().map(UserAdmin.Credential::user).distinct().toList();
     if (!users.isEmpty()) {
       context
-          .notes()
-          .add(
+          .report()
+          .note(
               "not copied: the SCRAM passwords of %s; set them with './barnabas users'"
-                  .formatted(Notes.list(users)));
+                  .formatted(Names.list(users)));
     }
   }
 
   private void printSettings() {
-    Notes notes = context.notes();
+    Report report = context.report();
     ClusterSettings settings =
-        ClusterSettings.of(context.source(), line -> notes.add("not copied: " + line));
-    context.terminal().println("also " + settings.summary());
+        ClusterSettings.of(context.source(), line -> report.note("not copied: " + line));
+    terminal.println("also " + settings.summary());
     if (!settings.acls().isEmpty()) {
       try {
         context.target().<List<AclCreation>>ask((one, reply) -> new AclAdmin(one).list(reply));
       } catch (ToolFailure refused) {
-        notes.add("not copied: ACLs; " + refused.getMessage());
+        report.note("not copied: ACLs; " + refused.getMessage());
       }
     }
   }
 
   private void noteLimits(List<GroupOffsets> groups) {
-    Notes notes = context.notes();
-    plan.noteSkipped(notes, Set.of());
+    Report report = context.report();
+    plan.noteSkipped(report, Set.of());
     noteUsers(context);
-    DefaultAccess.compare(context.source(), context.target(), context.notes());
+    DefaultAccess.compare(context.source(), context.target(), context.report());
     List<String> queues =
         groups.stream().filter(GroupOffsets::isQueue).map(GroupOffsets::group).toList();
     if (!queues.isEmpty()) {
-      notes.add(
+      report.note(
           "the share groups %s may get finished records again, unless their lag is 0 at the end"
-              .formatted(Notes.list(queues)));
+              .formatted(Names.list(queues)));
     }
-    if (!context.selection().needs(TargetTopics.SCHEMAS)
-        || context.source().describe().topic(TargetTopics.SCHEMAS) == null) {
-      notes.add(
+    if (!context.selection().needs(InternalTopic.SCHEMAS)
+        || context.source().describe().topic(InternalTopic.SCHEMAS) == null) {
+      report.note(
           "not copied: schemas, without the topic _schemas; './barnabas schemas import' copies a registry");
     }
-    notes.add(
+    report.note(
         "not copied: broker configs, delegation tokens and transactional ids; restart producers with the new address");
   }
 }

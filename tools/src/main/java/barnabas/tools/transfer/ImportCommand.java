@@ -2,6 +2,11 @@ package barnabas.tools.transfer;
 
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.imports.ImportContext;
+import barnabas.copy.imports.ImportPlan;
+import barnabas.copy.imports.ImportRun;
+import barnabas.copy.imports.Verification;
+import barnabas.copy.state.DefaultAccess;
 import barnabas.tools.output.Terminal;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -47,27 +52,30 @@ public final class ImportCommand implements Callable<Integer> {
     if (Stream.of(dryRun, verify, once).filter(given -> given).count() > 1) {
       throw ToolFailure.usage("--dry-run, --verify, --once: give one of them at most");
     }
-    try (ImportContext context = options.connect(terminal)) {
+    var report = new TerminalReport(terminal, "import");
+    try (ImportContext context = options.connect(terminal, report)) {
       ImportPlan plan = context.plan();
       if (verify || dryRun) {
         context.copySchemas(plan, true);
       }
       if (verify) {
-        return new Verification(context, plan, options.kept).run() ? 0 : ToolFailure.REFUSED;
+        return new Verification(context, plan, options.kept.value()).run()
+            ? 0
+            : ToolFailure.REFUSED;
       } else if (dryRun) {
-        new DryRun(context, plan).print();
-        options.requireAcls(context, plan);
+        new DryRun(context, plan, terminal).print();
+        context.requireAcls(plan, options.acls.value());
         return 0;
       }
-      plan.noteSkipped(context.notes(), Set.of());
+      plan.noteSkipped(context.report(), Set.of());
       if (plan.sources().isEmpty()) {
         throw new ToolFailure("there is no topic to import");
       }
-      options.requireAcls(context, plan);
+      context.requireAcls(plan, options.acls.value());
       DryRun.noteUsers(context);
-      DefaultAccess.compare(context.source(), context.target(), context.notes());
+      DefaultAccess.compare(context.source(), context.target(), context.report());
       try (var run = new ImportRun(context);
-          var _ = context.notes().onInterruption()) {
+          var _ = report.onInterruption()) {
         if (once) {
           run.catchUp();
           terminal.println(run.status());
@@ -75,7 +83,9 @@ public final class ImportCommand implements Callable<Integer> {
           terminal.message(
               "import: copying %s, until './barnabas import finish'"
                   .formatted(Counts.of(plan.sources().size(), "topic")));
-          run.follow();
+          // A terminal has the progress line.
+          run.follow(
+              terminal.screens().err() ? _ -> {} : line -> terminal.message("import: " + line));
           terminal.println("no topic is being imported any more");
         }
       }

@@ -1,12 +1,16 @@
 package barnabas.tools.transfer;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Report;
+import barnabas.copy.imports.ImportContext;
+import barnabas.copy.state.SchemaCopy;
+import barnabas.copy.state.SchemaTopic;
+import barnabas.copy.state.TargetTopics;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.schemas.RegistryMerge;
 import barnabas.tools.schemas.RegistryOptions;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -14,9 +18,9 @@ import picocli.CommandLine.Option;
 /// The options that `import` and `import finish` share.
 final class ImportOptions {
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
-  @Mixin TopicSelection selection = new TopicSelection();
-  @Mixin AclCheck acls = new AclCheck();
-  @Mixin KeptGroups kept = new KeptGroups();
+  @Mixin CopyOptions.Topics selection = new CopyOptions.Topics();
+  @Mixin CopyOptions.Acls acls = new CopyOptions.Acls();
+  @Mixin CopyOptions.Groups kept = new CopyOptions.Groups();
   @Mixin RegistryOptions registry = new RegistryOptions();
 
   @Option(
@@ -38,49 +42,34 @@ final class ImportOptions {
   int replicationFactor;
 
   /// Connects to both clusters.
-  ImportContext connect(Terminal terminal) {
+  ImportContext connect(Terminal terminal, Report report) {
     if (from == null) {
       throw ToolFailure.usage("give the source with --from HOST:PORT");
     }
-    var notes = new Notes(terminal, "import");
+
     Endpoint source =
-        Endpoint.of(ConnectionOptions.ofSource(from, fromConfig), "the source: ", notes::add);
+        Endpoints.of(ConnectionOptions.ofSource(from, fromConfig), "the source: ", report::note);
     Endpoint target = null;
     try {
-      target = Endpoint.of(connecting, "", notes::add);
+      target = Endpoints.of(connecting, "", report::note);
       requireDistinct(source, target);
-      var topics = new TargetTopics(target, notes, replicationFactor);
+      var topics = new TargetTopics(target, report, replicationFactor);
       var schemas =
-          new SchemaCopy(target, new RegistryMerge(connecting, registry, terminal), notes);
+          new SchemaCopy(target, new RegistryMerge(connecting, registry, terminal), report);
       return new ImportContext(
           source,
           target,
           topics,
-          new SchemaTopic(source, notes),
+          new SchemaTopic(source, report),
           schemas,
-          selection,
-          terminal,
-          notes);
+          selection.value(),
+          report);
     } catch (ToolFailure failure) {
       source.close();
       if (target != null) {
         target.close();
       }
       throw failure;
-    }
-  }
-
-  /// Refuses if users could read copies that they can't read at the source.
-  void requireAcls(ImportContext context, ImportPlan plan) {
-    ClusterSettings source =
-        ClusterSettings.aclsOnly(context.source(), denied -> acls.refuse("the source's " + denied));
-    Map<String, String> withoutAcls = new TreeMap<>();
-    if (selection.namesTopics()) {
-      plan.sources().keySet().forEach(name -> withoutAcls.put(name, name));
-    }
-    acls.require(source, context.target(), withoutAcls);
-    if (DefaultAccess.whyOpened(context.source(), context.target()) instanceof String reason) {
-      acls.refuse(reason);
     }
   }
 

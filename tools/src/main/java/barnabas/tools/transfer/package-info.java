@@ -1,5 +1,5 @@
-/// Copies topics with their offsets, groups and settings into a cluster: the command `import`, and
-/// the parts that `backup` and `restore` share with it. Start with [ImportRun].
+/// The command `import`, and what all commands that copy share: options, connections and advice.
+/// Start with [ImportCommand].
 @NullMarked
 package barnabas.tools.transfer;
 

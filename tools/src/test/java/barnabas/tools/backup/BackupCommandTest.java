@@ -11,11 +11,13 @@ import barnabas.application.Cluster;
 import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
 import barnabas.client.UserAdmin;
+import barnabas.copy.backup.Manifest;
+import barnabas.copy.cluster.Endpoint;
 import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
 import barnabas.tools.TwoClusters;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.Endpoints;
 import barnabas.wire.ExportCredentialsResponse;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -359,7 +361,7 @@ class BackupCommandTest extends TwoClusters {
   private static List<Manifest.Credential> credentials(Broker broker) {
     var options = new ConnectionOptions();
     options.bootstrap = broker.address;
-    try (Endpoint endpoint = Endpoint.patient(options, _ -> {})) {
+    try (Endpoint endpoint = Endpoints.patient(options, _ -> {})) {
       ExportCredentialsResponse all =
           endpoint.ask((one, reply) -> new UserAdmin(one).export(reply));
       return all.credentials().stream().map(Manifest.Credential::of).toList();

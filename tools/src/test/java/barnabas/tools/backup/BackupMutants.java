@@ -20,25 +20,25 @@ class BackupMutants {
 
   @ParameterizedTest
   @CsvSource({
-    "backup.PartitionBackup, refuseIfDiverged, IncrementalBackupTest, otherRecordsAtTheStoredOffsetsAreRefused,",
-    "backup.PartitionBackup, isOutdated, IncrementalBackupTest, recordsWhoseDeletionWasUndoneAreReadAgain,",
-    "backup.PartitionBackup, hasPurgedUnread, IncrementalBackupTest, aKeyWhoseTombstoneWasPurgedStaysDeleted, compact",
-    "backup.Manifest$StoredPartition, isUnverified, IncrementalBackupTest, theFirstBackupAfterOneOfRelease03ReadsAllRecordsAgain,",
-    "backup.ClusterMark, lacks, IncrementalBackupTest, aRollbackIsFoundIfTheLogEndsInTheSameBatch,",
-    "backup.Succession, isForeign, BackupOwnerTest, aCloneWithMoreRecordsAddsNothingToTheOriginalsBackups,",
-    "backup.Succession$Start, history, BackupOwnerTest, theBackupsOfACopyDoNotPruneThoseOfTheOriginal,",
-    "backup.Maintenance, requireWholeSuccessor, BackupOwnerTest, pruningKeepsAnOldBackupWhileTheNewOneLacksItsRecords,",
-    "transfer.BatchStream, sawGap, IncrementalBackupTest, anImportGoesOnAfterItsSourceWasCompactedForAWhile,",
-    "transfer.PartitionComparison, noteUnmatched, IncrementalBackupTest, anImportThatHasMissedATombstoneStops, compact",
-    "transfer.ImportRun, compareAgain, IncrementalBackupTest, aMissedTombstoneIsFoundFarFromTheEndOfTheCopy,",
-    "backup.GroupRestore, restoreQueue, QueueRestoreTest, finishedJobsAfterAScheduledOneAreNotRepeatedAndKeysKeepTheirOrder,",
-    "backup.GroupRestore, configureNewQueues, QueueRestoreTest, aQueueThatHasNotBegunKeepsItsConfigsInAClusterInUse,",
-    "transfer.TargetTopics, rememberIds, QueueRestoreTest, aLetterDoesNotTakeTheRecordThatHasItsOffsetAfterARestore,",
-    "transfer.FinishCommand, requireNoRedelivery, QueueRestoreTest, anImportDoesNotFinishWhileItWouldRepeatFinishedJobs,",
-    "transfer.SchemaCopy, refuse, SchemaRestoreTest, anIdThatNamesAnotherSchemaIsRefusedBeforeAnythingIsWritten,",
-    "transfer.SchemaCopy, addNamedIn, SchemaRestoreTest, anIdOfAnotherTopicsSubjectIsFoundInTheRecords,",
-    "schemas.RegistryMerge, reserve, SchemaRestoreTest, theIdOfAPermanentlyDeletedSchemaIsNotGivenOutAgain,",
-    "schemas.RegistryMerge, addSettings, SchemaRestoreTest, newSubjectsKeepTheirModesAndTheLevelThatTheyInherited,"
+    "copy.backup.PartitionBackup, refuseIfDiverged, IncrementalBackupTest, otherRecordsAtTheStoredOffsetsAreRefused,",
+    "copy.backup.PartitionBackup, isOutdated, IncrementalBackupTest, recordsWhoseDeletionWasUndoneAreReadAgain,",
+    "copy.backup.PartitionBackup, hasPurgedUnread, IncrementalBackupTest, aKeyWhoseTombstoneWasPurgedStaysDeleted, compact",
+    "copy.backup.Manifest$StoredPartition, isUnverified, IncrementalBackupTest, theFirstBackupAfterOneOfRelease03ReadsAllRecordsAgain,",
+    "copy.backup.ClusterMark, lacks, IncrementalBackupTest, aRollbackIsFoundIfTheLogEndsInTheSameBatch,",
+    "copy.backup.Succession, isForeign, BackupOwnerTest, aCloneWithMoreRecordsAddsNothingToTheOriginalsBackups,",
+    "copy.backup.Succession$Start, history, BackupOwnerTest, theBackupsOfACopyDoNotPruneThoseOfTheOriginal,",
+    "copy.backup.Maintenance, requireWholeSuccessor, BackupOwnerTest, pruningKeepsAnOldBackupWhileTheNewOneLacksItsRecords,",
+    "copy.cluster.BatchStream, sawGap, IncrementalBackupTest, anImportGoesOnAfterItsSourceWasCompactedForAWhile,",
+    "copy.log.PartitionComparison, noteUnmatched, IncrementalBackupTest, anImportThatHasMissedATombstoneStops, compact",
+    "copy.imports.ImportRun, compareAgain, IncrementalBackupTest, aMissedTombstoneIsFoundFarFromTheEndOfTheCopy,",
+    "copy.backup.GroupRestore, restoreQueue, QueueRestoreTest, finishedJobsAfterAScheduledOneAreNotRepeatedAndKeysKeepTheirOrder,",
+    "copy.backup.GroupRestore, configureNewQueues, QueueRestoreTest, aQueueThatHasNotBegunKeepsItsConfigsInAClusterInUse,",
+    "copy.state.TargetTopics, rememberIds, QueueRestoreTest, aLetterDoesNotTakeTheRecordThatHasItsOffsetAfterARestore,",
+    "copy.imports.ImportFinish, requireNoRedelivery, QueueRestoreTest, anImportDoesNotFinishWhileItWouldRepeatFinishedJobs,",
+    "copy.state.SchemaCopy, refuse, SchemaRestoreTest, anIdThatNamesAnotherSchemaIsRefusedBeforeAnythingIsWritten,",
+    "copy.state.SchemaCopy, addNamedIn, SchemaRestoreTest, anIdOfAnotherTopicsSubjectIsFoundInTheRecords,",
+    "tools.schemas.RegistryMerge, reserve, SchemaRestoreTest, theIdOfAPermanentlyDeletedSchemaIsNotGivenOutAgain,",
+    "tools.schemas.RegistryMerge, addSettings, SchemaRestoreTest, newSubjectsKeepTheirModesAndTheLevelThatTheyInherited,"
   })
   void aTestRevealsAMissingSafeguard(
       String type, String method, String tests, String test, String argument) throws Exception {
@@ -48,17 +48,17 @@ class BackupMutants {
 
   @ParameterizedTest
   @CsvSource({
-    "transfer.ExpiredRecords, topicsToKeep, aRestoreAndAnImportKeepExpiredRecordsOrRefuse",
-    "backup.BackupCommand, requireNoSecrets, passwordsAreEncryptedOrTheBackupIsRefused",
-    "transfer.AclCheck, refuse, aCopyKeepsItsAclsOrIsRefused",
-    "backup.RestoreCommand, requireComplete, aRestoreUpToATimeHasAllItsRecordsAndOffsetsOrIsRefused",
-    "transfer.FinishCommand, requireNoGap, anImportWithAKnownGapIsNeitherFinishedNorBackedUpWithoutAnError",
-    "backup.Maintenance, requireNoRunningBackup, nothingIsPrunedBesideARunningBackup",
-    "reassignment.ReassignmentCommand, requireRacks, aDrainIntoFewerRacksIsRefused"
+    "copy.state.ExpiredRecords, topicsToKeep, aRestoreAndAnImportKeepExpiredRecordsOrRefuse",
+    "tools.backup.BackupCommand, requireNoSecrets, passwordsAreEncryptedOrTheBackupIsRefused",
+    "copy.state.AclCheck, refuse, aCopyKeepsItsAclsOrIsRefused",
+    "copy.backup.Restore, requireComplete, aRestoreUpToATimeHasAllItsRecordsAndOffsetsOrIsRefused",
+    "copy.imports.ImportFinish, requireNoGap, anImportWithAKnownGapIsNeitherFinishedNorBackedUpWithoutAnError",
+    "copy.backup.Maintenance, requireNoRunningBackup, nothingIsPrunedBesideARunningBackup",
+    "tools.reassignment.ReassignmentCommand, requireRacks, aDrainIntoFewerRacksIsRefused"
   })
   void aTestRevealsAMissingRefusal(String type, String method, String test) throws Exception {
     for (String removed : List.of("unchanged", method)) {
-      Object fixture = new Mutant("tools." + type, removed, "tools").create(SafeCopiesTest.class);
+      Object fixture = new Mutant(type, removed, "tools", "copy").create(SafeCopiesTest.class);
       field(fixture, "folder").set(fixture, Files.createDirectory(folder.resolve(removed)));
       try {
         assertThat(Mutant.fails(fixture, test)).isEqualTo(removed.equals(method));
@@ -71,7 +71,7 @@ class BackupMutants {
   private boolean fails(String type, String method, String tests, String test, String argument)
       throws Exception {
     Object fixture =
-        new Mutant("tools." + type, method, "tools")
+        new Mutant(type, method, "tools", "copy")
             .create(Class.forName(getClass().getPackageName() + "." + tests));
     field(fixture, "folder").set(fixture, Files.createDirectory(folder.resolve(method)));
     call(fixture, "start");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.client.ConfigAdmin;
 import barnabas.client.ProducerRecord;
+import barnabas.copy.backup.CompactionPause;
 import barnabas.tools.CommandResult;
 import barnabas.wire.DescribeConfigsResponse;
 import com.fasterxml.jackson.databind.JsonNode;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.Endpoint;
 import barnabas.metadata.image.Features;
 import barnabas.tools.CommandResult;
-import barnabas.tools.transfer.Endpoint;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.client.CommittedOffset;
 import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
+import barnabas.copy.rebuild.RemoteTopics;
+import barnabas.copy.rebuild.StoredCluster;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.tools.CommandResult;
 import barnabas.wire.DescribeProducersResponse;

@@ -6,6 +6,7 @@ import static barnabas.tools.CraftedLogs.marker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.client.FormerIds;
+import barnabas.copy.backup.SqlTopics;
 import barnabas.tools.CommandResult;
 import barnabas.tools.TwoClusters;
 import java.util.List;

@@ -18,12 +18,12 @@ class TakeOverMutants {
   @ParameterizedTest
   @CsvSource({
     "broker.OwnershipEvidence, isElsewhere, aCopyThatStartsWhileTheOriginalIsStoppedChangesNothing",
-    "tools.backup.OwnerActivity, requireStopped, aCopyThatStartsWhileTheOriginalIsStoppedChangesNothing",
-    "tools.backup.OwnStoreTakeOver, losesRecords, recordsThatTheStoreWouldReplaceAreNamedAndNeedForce",
-    "tools.backup.RemoteTopics, mayBeOfAnotherOrigin, aRebuildGetsOnlyTheTopicsOfTheNamedOrigin",
-    "tools.backup.PredecessorTakeOver, requireAllInherited, objectsWithoutTheirManifestAreNotDeletedWithoutForce",
-    "tools.backup.OwnStoreTakeOver, requireOwnStore, anotherPathIsNotTakenForTheStore",
-    "tools.backup.OwnStoreTakeOver, requireNoSuccessor, aClusterAndItsRebuiltSuccessorAreNeverBothOwners",
+    "copy.rebuild.OwnerActivity, requireStopped, aCopyThatStartsWhileTheOriginalIsStoppedChangesNothing",
+    "copy.rebuild.OwnStoreTakeOver, losesRecords, recordsThatTheStoreWouldReplaceAreNamedAndNeedForce",
+    "copy.rebuild.RemoteTopics, mayBeOfAnotherOrigin, aRebuildGetsOnlyTheTopicsOfTheNamedOrigin",
+    "copy.rebuild.PredecessorTakeOver, requireAllInherited, objectsWithoutTheirManifestAreNotDeletedWithoutForce",
+    "copy.rebuild.OwnStoreTakeOver, requireOwnStore, anotherPathIsNotTakenForTheStore",
+    "copy.rebuild.OwnStoreTakeOver, requireNoSuccessor, aClusterAndItsRebuiltSuccessorAreNeverBothOwners",
     "replica.remote.ManifestDraft, abortUnmarked, aTransactionThatWasUploadedInPartIsAbortedByARebuild"
   })
   void aTestRevealsAMissingSafeguard(String type, String method, String test) throws Exception {

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.application.Cluster;
 import barnabas.client.ProducerRecord;
+import barnabas.copy.cluster.Endpoint;
 import barnabas.host.Server;
 import barnabas.host.config.LocalNodes;
 import barnabas.host.config.StartRefused;
 import barnabas.tools.CommandResult;
 import barnabas.tools.connection.ConnectionOptions;
-import barnabas.tools.transfer.Endpoint;
+import barnabas.tools.transfer.Endpoints;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -232,6 +233,6 @@ public final class TestCluster implements AutoCloseable {
         .forEach(server -> running.put(running.size() + 1, server));
     var options = new ConnectionOptions();
     options.bootstrap = address;
-    return Endpoint.patient(options, _ -> {});
+    return Endpoints.patient(options, _ -> {});
   }
 }

@@ -2,6 +2,7 @@ package barnabas.tools.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.admin.text.Progress;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.client.TopicPartition;
 import barnabas.client.UserAdmin;
+import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.standby.Site;
 import barnabas.metadata.image.RecoveredImage;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.tools.backup.TestCluster;
-import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.ExportCredentialsResponse;
 import barnabas.wire.Uuid;
 import java.io.IOException;

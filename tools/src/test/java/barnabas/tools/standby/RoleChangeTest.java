@@ -2,12 +2,15 @@ package barnabas.tools.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.standby.LastPoint;
+import barnabas.copy.standby.Site;
+import barnabas.copy.standby.Staging;
+import barnabas.copy.state.GroupOffsets;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.tools.CommandResult;
 import barnabas.tools.backup.TestCluster;
-import barnabas.tools.transfer.GroupOffsets;
-import barnabas.tools.transfer.TopicDefinition;
 import barnabas.wire.Uuid;
 import java.io.IOException;
 import java.nio.file.Files;

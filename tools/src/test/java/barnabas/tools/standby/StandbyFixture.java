@@ -1,8 +1,8 @@
 package barnabas.tools.standby;
 
+import barnabas.copy.state.GroupOffsets;
 import barnabas.tools.CommandResult;
 import barnabas.tools.backup.TestCluster;
-import barnabas.tools.transfer.GroupOffsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.state.GroupOffsets;
 import barnabas.host.Server;
 import barnabas.host.config.LocalNodes;
 import barnabas.tools.Broker;
@@ -35,7 +37,7 @@ class ImportIntoClusterTest {
     options.bootstrap = nodes.bootstrapServers();
     List<Server> running = new ArrayList<>(Server.start(nodes, folder, Map.of(), failures::add));
     try (var source = new Broker(folder.resolve("source"), Map.of("num.partitions", "1"));
-        Endpoint target = Endpoint.patient(options, _ -> {})) {
+        Endpoint target = Endpoints.patient(options, _ -> {})) {
       String[] copy = {"import", "--once", "--from", source.address, "-b", options.bootstrap};
       source.input("a\nb\n", "produce", "orders").done();
       CommandResult.of("", copy).done();

@@ -27,7 +27,8 @@ class ImportSourcesTest extends TwoClusters {
     }
 
     for (String step : new String[] {"--dry-run", "--once", "--verify", "finish --quiet-time 0s"}) {
-      assertThat(notes(target, step, source.address)).contains("group readers", "9000 in orders-0");
+      assertThat(report(target, step, source.address))
+          .contains("group readers", "9000 in orders-0");
     }
     target.input("3\n", "produce", "orders").done();
     assertThat(run(target, "consume orders -g readers").done()).containsExactly("3");
@@ -37,30 +38,30 @@ class ImportSourcesTest extends TwoClusters {
   void lessAccessToResourcesWithoutAnAclIsNotedAndMoreIsRefused() throws Exception {
     try (Broker open = withHiddenTopic();
         var plain = new Broker(folder.resolve("plain"))) {
-      assertThat(notes(target, "--dry-run --exclude secret", open.address))
+      assertThat(report(target, "--dry-run --exclude secret", open.address))
           .contains("has true, so clients will lose");
-      assertThat(notes(target, "--once --exclude secret", open.address)).contains("will lose");
-      assertThat(notes(target, "--dry-run", plain.address)).contains("has no authorizer");
+      assertThat(report(target, "--once --exclude secret", open.address)).contains("will lose");
+      assertThat(report(target, "--dry-run", plain.address)).contains("has no authorizer");
       assertThat(run(open, "import --dry-run --from " + source.address).err())
           .contains("everyone could read", "--without-acls");
-      assertThat(notes(open, "--dry-run --without-acls", source.address)).contains("will gain");
-      assertThat(notes(target, "--dry-run", source.address))
+      assertThat(report(open, "--dry-run --without-acls", source.address)).contains("will gain");
+      assertThat(report(target, "--dry-run", source.address))
           .doesNotContain("allow.everyone", "can't check");
-      assertThat(notes(plain, "--dry-run", source.address)).doesNotContain("allow.everyone");
+      assertThat(report(plain, "--dry-run", source.address)).doesNotContain("allow.everyone");
     }
   }
 
   @Test
   void aListOfGroupsThatCanNotBeCheckedIsNoted() throws Exception {
     try (Broker open = withHiddenTopic()) {
-      String before = notes(target, "--dry-run --exclude secret", open.address);
+      String before = report(target, "--dry-run --exclude secret", open.address);
 
       run(open, "acls add --user alice --role viewer --topic __consumer_offsets").done();
 
       assertThat(before).doesNotContain("__consumer_offsets");
       for (String step :
           new String[] {"--dry-run", "--once", "finish --quiet-time 0s --allow-incomplete"}) {
-        assertThat(notes(target, step + " --exclude secret", open.address))
+        assertThat(report(target, step + " --exclude secret", open.address))
             .contains("may not describe __consumer_offsets");
       }
     }
@@ -73,14 +74,14 @@ class ImportSourcesTest extends TwoClusters {
       limited.broker.input("1\n", "produce", "orders").done();
 
       for (String step : new String[] {"--dry-run", "--once"}) {
-        assertThat(notes(target, step, limited.address()))
+        assertThat(report(target, step, limited.address()))
             .contains(
                 "not copied: topic configs",
                 "can't check whether ACLs hide",
                 "does not tell its value");
       }
-      notes(target, "--verify", limited.address());
-      notes(target, "finish --quiet-time 0s", limited.address());
+      report(target, "--verify", limited.address());
+      report(target, "finish --quiet-time 0s", limited.address());
     }
 
     assertThat(run(target, "consume orders").done()).containsExactly("1");
@@ -95,7 +96,7 @@ class ImportSourcesTest extends TwoClusters {
 
       for (String step : new String[] {"--once", "--verify"}) {
         limited.failsFetch.set(true);
-        notes(target, step, limited.address());
+        report(target, step, limited.address());
         assertThat(limited.failsFetch).isFalse();
       }
     }
@@ -103,7 +104,7 @@ class ImportSourcesTest extends TwoClusters {
     assertThat(run(target, "consume orders").done()).containsExactly("1");
   }
 
-  private static String notes(Broker into, String step, String from) {
+  private static String report(Broker into, String step, String from) {
     CommandResult result = run(into, "import " + step + " --from " + from);
     result.done();
     return result.err();

@@ -3,7 +3,7 @@ package barnabas.admin.text;
 import barnabas.wire.ErrorCode;
 
 /// An expected failure of a command, with a one-line message for the user and an exit code.
-public final class ToolFailure extends RuntimeException {
+public class ToolFailure extends RuntimeException {
 
   public static final int REFUSED = 1;
   public static final int USAGE = 2;

@@ -1,0 +1,205 @@
+package barnabas.copy.backup;
+
+import barnabas.auth.Bytes;
+import barnabas.broker.share.PositionEpochs;
+import barnabas.coordinator.schema.ShareProgress;
+import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.state.ClusterSettings;
+import barnabas.metadata.config.InternalTopic;
+import barnabas.wire.ExportCredentialsResponse;
+import barnabas.wire.ImportCredentialsRequest;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One backup: everything but the records, and where those are. It is stored as JSON with the names
+/// of these components (docs/format/backup.md).
+///
+/// @param history the id of the backup with which this cluster took the repository over from
+///   another cluster or copy; null for its first owner
+/// @param timeMs transactions that were decided later are restored as aborted
+/// @param mark a [ClusterMark] from after its records were read; null if it has none
+/// @param selection the options that selected its topics; null for all
+/// @param schemasUnselected whether `_schemas` is stored only for the schemas of the other topics
+/// @param clusterConfigs the dynamic configs of all brokers
+public record Manifest(
+    String id,
+    String clusterId,
+    @Nullable String history,
+    long timeMs,
+    @Nullable String mark,
+    @Nullable String selection,
+    boolean schemasUnselected,
+    List<StoredTopic> topics,
+    ClusterSettings settings,
+    List<Credential> credentials,
+    SortedMap<String, String> clusterConfigs) {
+
+  /// A topic, with its partitions by index.
+  public record StoredTopic(TopicDefinition definition, List<StoredPartition> partitions) {}
+
+  /// A partition's records.
+  ///
+  /// @param lastEpoch the leader epoch of the last batch; -1 if that is not known
+  /// @param settledOffset markers before it were written before the backup began
+  /// @param copiedMs the time of its last complete backup; only release 0.3 reads it
+  /// @param fullBytes the size of the pieces when they were all read in one backup; 0 before
+  /// @param lastCrc the checksum of the last batch
+  /// @param purgedOffset the log's, when the first piece was read
+  /// @param epochStarts the first stored offset of each leader epoch; null if it [#isUnverified]
+  public record StoredPartition(
+      long startOffset,
+      long endOffset,
+      int lastEpoch,
+      long settledOffset,
+      long copiedMs,
+      long fullBytes,
+      int lastCrc,
+      long purgedOffset,
+      @Nullable NavigableMap<Integer, Long> epochStarts,
+      List<Piece> pieces) {
+
+    static final StoredPartition EMPTY =
+        new StoredPartition(0, 0, -1, 0, 0, 0, 0, 0, Collections.emptyNavigableMap(), List.of());
+
+    StoredPartition unverified() {
+      return new StoredPartition(
+          startOffset,
+          endOffset,
+          lastEpoch,
+          settledOffset,
+          copiedMs,
+          fullBytes,
+          lastCrc,
+          purgedOffset,
+          null,
+          pieces);
+    }
+
+    /// Whether the cluster may have other records at these offsets. Release 0.3 did not check that.
+    boolean isUnverified() {
+      return epochStarts == null;
+    }
+
+    /// Where a reader continues whose last record had this leader epoch: before its offset, if an
+    /// unclean election has replaced records that it has read (KIP-320). Restored batches get new
+    /// leader epochs, so the reader could no longer detect that.
+    ///
+    /// @param leaderEpoch -1 if it is not known
+    long validOffset(long offset, int leaderEpoch) {
+      Map.Entry<Integer, Long> next =
+          leaderEpoch < 0 || epochStarts == null ? null : epochStarts.higherEntry(leaderEpoch);
+      return next == null ? offset : Math.min(offset, next.getValue());
+    }
+
+    /// The same for a queue.
+    long validOffset(ShareProgress queue) {
+      if (epochStarts == null || epochStarts.isEmpty()) {
+        return queue.nextOffset();
+      }
+      var log =
+          new PositionEpochs(
+              epochStarts.entrySet().stream()
+                  .map(each -> new ShareProgress.ShareEpoch(each.getKey(), each.getValue()))
+                  .toList());
+      return queue.nextOffset() - log.diverged(queue.nextOffset(), queue.epochs());
+    }
+
+    long bytes() {
+      return pieces.stream().mapToLong(Piece::length).sum();
+    }
+  }
+
+  /// Consecutive batches of one partition, within a pack.
+  ///
+  /// @param sha256 of its stored bytes, in Base64
+  /// @param timestampMaxMs of its records, without markers; -1 if it has none
+  /// @param firstCommitMs the lowest timestamp of its commit markers; `Long.MAX_VALUE` if it has
+  ///   none
+  record Piece(
+      String pack,
+      int position,
+      int length,
+      String sha256,
+      long endOffset,
+      long timestampMaxMs,
+      long firstCommitMs) {}
+
+  /// A SCRAM credential. Its bytes are in Base64.
+  public record Credential(
+      String user,
+      byte mechanism,
+      int iterations,
+      String salt,
+      String storedKey,
+      String serverKey) {
+
+    public static Credential of(ExportCredentialsResponse.ExportedCredential exported) {
+      return new Credential(
+          exported.user(),
+          exported.mechanism(),
+          exported.iterations(),
+          text(exported.salt()),
+          text(exported.storedKey()),
+          text(exported.serverKey()));
+    }
+
+    ImportCredentialsRequest.ImportedCredential imported() {
+      return new ImportCredentialsRequest.ImportedCredential(
+          user, mechanism, iterations, bytes(salt), bytes(storedKey), bytes(serverKey));
+    }
+
+    @Override
+    public String toString() {
+      return "a credential of " + user;
+    }
+
+    private static String text(ByteBuffer bytes) {
+      return Base64.getEncoder().encodeToString(Bytes.copy(bytes));
+    }
+
+    private static ByteBuffer bytes(String text) {
+      return ByteBuffer.wrap(Base64.getDecoder().decode(text));
+    }
+  }
+
+  Stream<Piece> pieces() {
+    return topics.stream()
+        .flatMap(topic -> topic.partitions().stream())
+        .flatMap(partition -> partition.pieces().stream());
+  }
+
+  /// Whether packs of these sizes have room for all its pieces.
+  boolean isWithin(Map<String, Long> packSizes) {
+    return pieces()
+        .allMatch(
+            piece -> packSizes.getOrDefault(piece.pack(), 0L) >= piece.position() + piece.length());
+  }
+
+  public long bytes() {
+    return pieces().mapToLong(Piece::length).sum();
+  }
+
+  @Nullable StoredTopic topic(String name) {
+    return topics.stream()
+        .filter(each -> each.definition().name().equals(name))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Those that the user has selected.
+  public List<StoredTopic> ordinaryTopics() {
+    return topics.stream()
+        .filter(topic -> InternalTopic.named(topic.definition().name()) == null)
+        .filter(
+            topic ->
+                !(schemasUnselected && topic.definition().name().equals(InternalTopic.SCHEMAS)))
+        .toList();
+  }
+}

@@ -1,0 +1,148 @@
+package barnabas.copy.backup;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.Topology;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Report;
+import barnabas.copy.cluster.TopicSelection;
+import barnabas.wire.Uuid;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a cluster may add a backup to a repository, and what that backup follows. The
+/// repository's owner is the cluster that has the [ClusterMark] of the last backup. Any other needs
+/// `--full`, and begins a [Manifest#history] of its own. Owned by the command's thread.
+final class Succession {
+  private final Endpoint cluster;
+  private final Repository repository;
+  private final ClusterMark marks;
+  private final Report report;
+
+  /// The complete backups when this one began.
+  private List<String> ids = List.of();
+
+  /// @param newest the cluster's own last complete backup, if there is one
+  /// @param base the backup or the progress whose records are continued
+  /// @param isVerified whether the cluster is known to have made the base
+  /// @param beginsHistory whether the earlier backups may be another cluster's
+  record Start(
+      @Nullable Manifest newest,
+      @Nullable Manifest base,
+      boolean isVerified,
+      boolean beginsHistory) {
+
+    @Nullable String history(String id) {
+      Manifest last = base == null ? newest : base;
+      return beginsHistory ? id : last == null ? null : last.history();
+    }
+  }
+
+  Succession(Endpoint cluster, Repository repository, ClusterMark marks, Report report) {
+    this.cluster = cluster;
+    this.repository = repository;
+    this.marks = marks;
+    this.report = report;
+  }
+
+  Start begin(TopicSelection selection, boolean isFull) {
+    Manifest newest;
+    boolean isForeign;
+    // An overlapping backup of the same cluster may end meanwhile, and replace the mark.
+    do {
+      ids = repository.ids();
+      newest = newest();
+      isForeign = newest != null && isForeign(newest);
+    } while (isForeign && !ids.equals(repository.ids()));
+    if (newest != null && (!isFull || selection.namesTopics())) {
+      requireSameSelection(newest, selection, isFull);
+    }
+    if (isFull) {
+      return new Start(isForeign ? null : newest, null, false, isForeign);
+    }
+    if (repository.unfinished() instanceof Manifest progress
+        && (newest == null || progress.id().compareTo(newest.id()) > 0)) {
+      requireSameCluster(progress);
+      if (!marks.lacks(progress)) {
+        return new Start(isForeign ? null : newest, progress, marks.canCheck(progress), false);
+      }
+    }
+    if (newest == null) {
+      return new Start(null, null, false, false);
+    }
+    requireSameCluster(newest);
+    // The mark of the backup before a damaged one is gone, also in the owner.
+    if (isForeign && newest.id().equals(ids.getLast())) {
+      throw notOwner(newest);
+    }
+    return new Start(newest, newest, !isForeign && marks.canCheck(newest), isForeign);
+  }
+
+  /// Two copies of a cluster may begin their backups with the same mark. The second to end refuses.
+  void requireNoRival() {
+    for (List<String> now; !(now = repository.ids()).equals(ids); ) {
+      boolean isNew = !now.isEmpty() && !ids.contains(now.getLast());
+      ids = now;
+      if (isNew
+          && newest() instanceof Manifest rival
+          && isForeign(rival)
+          && now.equals(repository.ids())) {
+        throw notOwner(rival);
+      }
+    }
+  }
+
+  private boolean isForeign(Manifest manifest) {
+    return !manifest.clusterId().equals(cluster.describe().clusterId()) || marks.lacks(manifest);
+  }
+
+  private static ToolFailure notOwner(Manifest last) {
+    return new ToolFailure(
+        "this cluster does not know the last backup, %s: its data was put back to an earlier state, or it and the cluster that made that backup are copies of one another. Nothing was added; use another destination, or give --full if this cluster's backups should follow"
+            .formatted(last.id()));
+  }
+
+  /// The newest backup is restored by default, and outlives pruning. So it must not have fewer
+  /// topics by accident.
+  private static void requireSameSelection(
+      Manifest newest, TopicSelection selection, boolean isFull) {
+    String before = Objects.requireNonNullElse(newest.selection(), "");
+    boolean narrows = selection.namesTopics() && !before.startsWith("--topics");
+    if (narrows || (!isFull && !before.equals(selection.text()))) {
+      throw new ToolFailure(
+          "the backups there are of %s; use another destination%s"
+              .formatted(
+                  before.isEmpty() ? "all topics" : "'" + before + "'",
+                  narrows ? " for single topics" : ", or give --full to change that"));
+    }
+  }
+
+  /// The newest backup whose manifest can be read.
+  private @Nullable Manifest newest() {
+    for (String id : ids.reversed()) {
+      try {
+        return repository.manifest(id);
+      } catch (ToolFailure damaged) {
+        report.note(damaged.getMessage() + "; this backup does not depend on it");
+      }
+    }
+    return null;
+  }
+
+  /// After a disaster, a scheduled backup of the empty cluster would become the one that is
+  /// restored.
+  private void requireSameCluster(Manifest base) {
+    Topology topology = cluster.describe();
+    Set<Uuid> ids =
+        topology.topics().values().stream().map(Topology.Topic::id).collect(Collectors.toSet());
+    boolean sharesTopics =
+        base.topics().isEmpty()
+            || base.topics().stream().anyMatch(each -> ids.contains(each.definition().topicId()));
+    if (!sharesTopics || !base.clusterId().equals(topology.clusterId())) {
+      throw new ToolFailure(
+          "the last backup is of another cluster, or all its topics are gone; give --full if this cluster's backups should follow it");
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package barnabas.copy.cluster;
+
+import barnabas.admin.records.CheckedBatches;
+import barnabas.admin.records.PartitionCursor;
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.CopyAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.record.Record;
+import barnabas.record.RecordBatch;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Uuid;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the visible batches of a partition's range in order. Owned by one thread.
+public final class BatchStream {
+  /// A log that stays short of the range's end for this long has been truncated.
+  private static final int WAIT_MS_MAX = 20_000;
+
+  private static final int DECOMPRESSED_BYTES_MAX = 1 << 30;
+
+  private final Endpoint cluster;
+  private final PartitionCursor cursor;
+  private final Range range;
+  private final ArrayDeque<RecordBatch> batches = new ArrayDeque<>();
+  private final ArrayDeque<Record> records = new ArrayDeque<>();
+  private boolean sawGap;
+
+  /// The offsets from `from` to before `until`.
+  public record Range(long from, long until, boolean readCommitted) {}
+
+  /// Retention has deleted the next records.
+  public static final class Deleted extends Exception {
+    private static final long serialVersionUID = 1L;
+  }
+
+  public BatchStream(Endpoint cluster, TopicPartition partition, Uuid topicId, Range range) {
+    this.cluster = cluster;
+    this.range = range;
+    PartitionCursor.Source source =
+        cluster.source(
+            partition,
+            offset -> new CopyAdmin.Position(topicId, offset, -1),
+            range.readCommitted(),
+            WAIT_MS_MAX);
+    cursor = new PartitionCursor(source, range.from(), range.until());
+  }
+
+  /// Visits all batches of a range, including markers and aborted transactions.
+  ///
+  /// @throws ToolFailure if retention deletes some meanwhile
+  public static void scan(
+      Endpoint cluster,
+      TopicDefinition topic,
+      TopicPartition partition,
+      Range range,
+      Consumer<RecordBatch> visitor) {
+    PartitionCursor cursor = new BatchStream(cluster, partition, topic.topicId(), range).cursor;
+    while (cursor.hasNext()) {
+      CheckedBatches fetched = cursor.next(cluster.fetchBytes());
+      if (fetched.response().isOutOfRange()) {
+        throw new ToolFailure(
+            ErrorCode.OFFSET_NOT_AVAILABLE,
+            partition + ": records were deleted while they were read; run the command again");
+      }
+      fetched.all().stream().filter(each -> each.baseOffset() < range.until()).forEach(visitor);
+    }
+  }
+
+  /// The next batch, if none of its records was taken; else null. It may exceed the range.
+  public @Nullable RecordBatch wholeBatch() throws Deleted {
+    return records.isEmpty() ? nextBatch() : null;
+  }
+
+  /// @return the number of its records in the range; at most that, if it has gaps
+  public long skipBatch() {
+    RecordBatch batch = batches.remove();
+    long offsets =
+        Math.min(batch.nextOffset(), range.until()) - Math.max(batch.baseOffset(), range.from());
+    return Math.clamp(offsets, 0, batch.recordCount());
+  }
+
+  /// The next record; null at the end.
+  public @Nullable Record record() throws Deleted {
+    while (records.isEmpty() && nextBatch() != null) {
+      for (Record record : batches.remove().records(DECOMPRESSED_BYTES_MAX)) {
+        if (record.offset() >= range.from() && record.offset() < range.until()) {
+          records.add(record);
+        }
+      }
+    }
+    return records.peek();
+  }
+
+  /// Reads on, and tells whether compaction has removed a record.
+  public boolean findGap() throws Deleted {
+    while (!sawGap && nextBatch() != null) {
+      batches.clear();
+    }
+    return sawGap;
+  }
+
+  /// Whether compaction has removed a record among those that were fetched.
+  public boolean sawGap() {
+    return sawGap;
+  }
+
+  public void skipRecord() {
+    records.remove();
+  }
+
+  private @Nullable RecordBatch nextBatch() throws Deleted {
+    while (batches.isEmpty() && cursor.hasNext()) {
+      CheckedBatches fetched = cursor.next(cluster.fetchBytes());
+      if (fetched.response().isOutOfRange()) {
+        throw new Deleted();
+      }
+      sawGap |= fetched.hasGap();
+      batches.addAll(fetched.visible());
+    }
+    return batches.peek();
+  }
+}

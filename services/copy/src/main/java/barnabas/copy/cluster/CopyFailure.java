@@ -1,0 +1,25 @@
+package barnabas.copy.cluster;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.wire.ErrorCode;
+
+/// A failure with a [Cause]. Its message states only the fact.
+public final class CopyFailure extends ToolFailure {
+  private static final long serialVersionUID = 1L;
+
+  private final Cause kind;
+
+  public CopyFailure(Cause kind, String fact) {
+    this(kind, ErrorCode.NONE, fact);
+  }
+
+  /// @param code a retriable one if waiting may help
+  public CopyFailure(Cause kind, ErrorCode code, String fact) {
+    super(code, fact);
+    this.kind = kind;
+  }
+
+  public Cause kind() {
+    return kind;
+  }
+}

@@ -1,0 +1,406 @@
+package barnabas.copy.cluster;
+
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.connection.Lookups;
+import barnabas.admin.facts.Activity;
+import barnabas.admin.offsets.Eviction;
+import barnabas.admin.records.PartitionCursor;
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.Admin;
+import barnabas.client.ClusterAdmin;
+import barnabas.client.CopyAdmin;
+import barnabas.client.Reply;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.client.UserAdmin;
+import barnabas.sockets.ProcessHeap;
+import barnabas.wire.DescribeLogDirsResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.ImportCredentialsRequest;
+import barnabas.wire.ImportCredentialsRequest.ImportedCredential;
+import barnabas.wire.ImportCredentialsResponse;
+import barnabas.wire.ImportRecordsResponse;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import barnabas.wire.ListGroupsResponse;
+import barnabas.wire.OwnTimestamps;
+import barnabas.world.Countdown;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
+
+/// One side of a copy: blocking calls to a cluster, whose failures name that side. Its methods may
+/// be called by several threads.
+public final class Endpoint implements AutoCloseable {
+  private static final int FETCH_BYTES_MIN = 1 << 20;
+
+  /// Linux's usual limit. A connection carries no more in one round trip.
+  private static final int SEND_BUFFER_BYTES = 4 << 20;
+
+  private static final int SLOW_MS = 10_000;
+  private static final int LOG_DIRS_WAIT_MS = 5_000;
+  private static final int FETCH_WAIT_MS = 200;
+  private static final int DELAYS_PER_CHECK = 10;
+  private static final int REQUESTS_AT_ONCE = 50;
+  private static final int TOPICS_PER_REQUEST = 200;
+  private static final int CREDENTIALS_PER_REQUEST = 1_000;
+
+  /// Opens further connections.
+  private final Supplier<BlockingAdmin> further;
+
+  private final String label;
+  private final BlockingAdmin admin;
+  private final Consumer<String> warnings;
+  private final AtomicLong fetches = new AtomicLong();
+  private final FetchSize fetchSize;
+
+  private final @Nullable Watch watch;
+
+  private record Watch(List<String> topics, Predicate<Topology> isInVain) {}
+
+  private Endpoint(
+      Supplier<BlockingAdmin> further,
+      String label,
+      BlockingAdmin admin,
+      Consumer<String> warnings,
+      @Nullable Watch watch,
+      FetchSize fetchSize) {
+    this.fetchSize = fetchSize;
+    this.watch = watch;
+    this.warnings = warnings;
+    this.further = further;
+    this.label = label;
+    this.admin = admin;
+  }
+
+  /// @param first a client of the cluster, which the endpoint closes
+  /// @param further opens further clients
+  /// @param label begins its error messages
+  /// @param warnings gets a line when a call is slow
+  public Endpoint(
+      BlockingAdmin first,
+      Supplier<BlockingAdmin> further,
+      String label,
+      Consumer<String> warnings) {
+    this(further, label, first, warnings, null, newFetchSize());
+  }
+
+  /// Over the clients of a supplier, which may run on a simulated network.
+  public static Endpoint over(Supplier<BlockingAdmin> clients, String label) {
+    return new Endpoint(wantingAll(clients.get()), clients, label, _ -> {});
+  }
+
+  /// Whether waiting may help.
+  public static boolean isTemporary(ToolFailure failure) {
+    return failure.code().retriable() || failure.code() == ErrorCode.BROKER_NOT_AVAILABLE;
+  }
+
+  /// The same cluster with further connections, since those of one client serve requests in order.
+  public Endpoint another() {
+    return new Endpoint(further, label, wantingAll(further.get()), warnings, null, newFetchSize());
+  }
+
+  /// Otherwise each further topic would request the metadata of all earlier ones.
+  private static BlockingAdmin wantingAll(BlockingAdmin admin) {
+    admin.<Boolean>probe(
+        (one, reply) -> {
+          one.cluster().wantAll();
+          reply.answered(true);
+        });
+    return admin;
+  }
+
+  /// A view with the same connections, whose calls fail with BROKER_NOT_AVAILABLE once the metadata
+  /// of the brokers and these topics shows that retries are in vain.
+  ///
+  /// @param isInVain runs on the client's thread
+  public Endpoint abandoningIf(List<String> topics, Predicate<Topology> isInVain) {
+    return new Endpoint(further, label, admin, warnings, new Watch(topics, isInVain), fetchSize);
+  }
+
+  public <R> R ask(BiConsumer<Admin, Reply<R>> question) {
+    try {
+      return admin.probe(
+          watch == null ? question : admin.abandonedIf(watch.topics, watch.isInVain, question),
+          SLOW_MS,
+          trouble ->
+              warnings.accept(
+                  label
+                      + "waiting for the brokers; "
+                      + Objects.requireNonNullElse(
+                          trouble, "a disk may be full, or a partition without a leader")));
+    } catch (ToolFailure failure) {
+      throw new ToolFailure(failure.code(), label + failure.getMessage());
+    }
+  }
+
+  /// Sends requests without waiting for each response, so that many share a round trip.
+  ///
+  /// @return the failures
+  public <K, R> Map<K, ToolFailure> askEach(
+      Collection<K> keys, Function<K, BiConsumer<Admin, Reply<R>>> request) {
+    Map<K, ToolFailure> failures = new LinkedHashMap<>();
+    for (List<K> part : keys.stream().gather(Gatherers.windowFixed(REQUESTS_AT_ONCE)).toList()) {
+      this.<Boolean>ask(
+          (one, outcome) -> {
+            var all = new Countdown(part.size(), () -> outcome.answered(true));
+            for (K key : part) {
+              BiConsumer<ErrorCode, String> failed =
+                  (code, text) -> {
+                    failures.put(
+                        key, new ToolFailure(code, BlockingAdmin.errorMessage(code, text)));
+                    all.arrived();
+                  };
+              request.apply(key).accept(one, Reply.of(_ -> all.arrived(), failed));
+            }
+          });
+    }
+    return failures;
+  }
+
+  /// Changes the configs of each topic atomically; null deletes a value.
+  public void configure(SortedMap<String, SortedMap<String, @Nullable String>> byTopic) {
+    for (var part :
+        byTopic.entrySet().stream().gather(Gatherers.windowFixed(TOPICS_PER_REQUEST)).toList()) {
+      Map<String, SortedMap<String, @Nullable String>> changes = new TreeMap<>();
+      part.forEach(each -> changes.put(each.getKey(), each.getValue()));
+      this.<AlterConfigsResourceResponse>ask(
+          (one, reply) -> one.configs().alterTopics(changes, reply));
+    }
+  }
+
+  /// The brokers and all topics.
+  public Topology describe() {
+    return ask((one, reply) -> one.describe(null, reply));
+  }
+
+  /// Fails if a wanted topic is hidden from the user.
+  ///
+  /// @param user names the user in the message
+  public void requireVisible(String user, Predicate<String> wanted) {
+    List<String> hidden = hiddenTopics(wanted);
+    if (!hidden.isEmpty()) {
+      throw new ToolFailure(
+          "%s may not read %s; allow that, or give --exclude or --topics"
+              .formatted(user, Names.list(hidden)));
+    }
+  }
+
+  /// The topics that this user may not describe. Metadata leaves them out, but DescribeLogDirs
+  /// lists them if the user may describe the cluster.
+  private List<String> hiddenTopics(Predicate<String> wanted) {
+    Topology visible = describe();
+    SortedMap<Integer, DescribeLogDirsResponse> brokers =
+        ask(
+            (one, reply) ->
+                new ClusterAdmin(one).logDirs(visible.brokers().keySet(), LOG_DIRS_WAIT_MS, reply));
+    // Before version 3, a refusal is a response without directories.
+    if (brokers.values().stream().filter(each -> !each.results().isEmpty()).count()
+        < visible.brokers().size()) {
+      warnings.accept(
+          label
+              + "can't check whether ACLs hide topics, since a broker does not describe its log directories; hidden topics are left out");
+    }
+    List<String> others =
+        brokers.values().stream()
+            .flatMap(broker -> broker.results().stream())
+            .flatMap(directory -> directory.topics().stream())
+            .map(DescribeLogDirsResponse.DescribeLogDirsTopic::name)
+            .filter(name -> visible.topic(name) == null && wanted.test(name))
+            .distinct()
+            .toList();
+    return denied(others);
+  }
+
+  /// Those among some topics that this user may not describe.
+  public List<String> denied(List<String> topics) {
+    if (topics.isEmpty()) {
+      return topics;
+    }
+    return Lookups.denied(ask((one, reply) -> one.describe(topics, reply)));
+  }
+
+  public SortedMap<TopicPartition, Long> startOffsets(Collection<TopicPartition> partitions) {
+    return ask((one, reply) -> one.listOffsets(at(partitions, Admin.EARLIEST), reply));
+  }
+
+  /// The high watermarks.
+  public SortedMap<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
+    return ask((one, reply) -> one.listOffsets(at(partitions, Admin.LATEST), reply));
+  }
+
+  /// The last stable offsets.
+  public SortedMap<TopicPartition, Long> stableOffsets(Collection<TopicPartition> partitions) {
+    return ask((one, reply) -> one.listStableOffsets(at(partitions, Admin.LATEST), reply));
+  }
+
+  /// The offsets after the last tombstone or marker that compaction has removed. Empty if a broker
+  /// is of release 0.3, which does not tell them.
+  public SortedMap<TopicPartition, Long> purgedOffsets(Collection<TopicPartition> partitions) {
+    return ask(
+        BlockingAdmin.<Admin, SortedMap<TopicPartition, Long>>unless(
+            List.of(ErrorCode.UNSUPPORTED_VERSION),
+            new TreeMap<>(),
+            (one, reply) -> one.listOffsets(at(partitions, OwnTimestamps.PURGED), reply)));
+  }
+
+  /// The size for the next fetch, from all leaders together.
+  public int fetchBytes() {
+    return fetchSize.bytes();
+  }
+
+  /// The source of a [PartitionCursor]. Each fetch waits briefly for records.
+  ///
+  /// @param position adds the topic's id and the last epoch to an offset
+  /// @param waitMsMax for the next records, over all fetches
+  public PartitionCursor.Source source(
+      TopicPartition partition,
+      LongFunction<CopyAdmin.Position> position,
+      boolean readCommitted,
+      int waitMsMax) {
+    var delays = new AtomicInteger();
+    PartitionCursor.Fetch fetch =
+        (offset, bytesMax) -> {
+          var positions = Map.of(partition, position.apply(offset));
+          var limits = new CopyAdmin.Limits(readCommitted, FETCH_WAIT_MS, bytesMax, 0);
+          SortedMap<TopicPartition, CopyAdmin.Fetched> fetched =
+              measured((one, reply) -> new CopyAdmin(one).fetch(positions, limits, reply));
+          CopyAdmin.Fetched own = Objects.requireNonNull(fetched.get(partition));
+          if (own.isDelayed(offset, readCommitted)) {
+            explainDelay(partition, offset, delays.incrementAndGet());
+          } else {
+            delays.set(0);
+          }
+          return own;
+        };
+    return new PartitionCursor.Source(partition, waitMsMax / FETCH_WAIT_MS, fetch);
+  }
+
+  public SortedMap<TopicPartition, CopyAdmin.Fetched> fetch(
+      Map<TopicPartition, CopyAdmin.Position> positions, boolean readCommitted, int waitMs) {
+    int turn = (int) fetches.incrementAndGet();
+    int bytesOfAll = fetchBytes();
+    return measured(
+        (one, reply) -> {
+          int leaders = Math.clamp(one.cluster().topology().brokers().size(), 1, positions.size());
+          int ofLeader = Math.max(FETCH_BYTES_MIN, bytesOfAll / leaders);
+          // A wait on a connection whose partitions have no records would delay the others.
+          int connections =
+              waitMs > 0
+                  ? 1
+                  : Math.min(Math.ceilDiv(ofLeader, SEND_BUFFER_BYTES), positions.size() / leaders);
+          var limits = new CopyAdmin.Limits(readCommitted, waitMs, ofLeader / connections, turn);
+          new CopyAdmin(one).fetch(positions, limits, connections, reply);
+        });
+  }
+
+  /// @return the partitions' end offsets, which are committed
+  public SortedMap<TopicPartition, Long> append(Map<TopicPartition, CopyAdmin.Batches> batches) {
+    SortedMap<TopicPartition, ImportRecordsResponse.ImportResult> results =
+        ask((one, reply) -> new CopyAdmin(one).append(batches, reply));
+    SortedMap<TopicPartition, Long> ends = new TreeMap<>();
+    results.forEach(
+        (partition, result) -> {
+          ErrorCode code = ErrorCode.of(result.errorCode());
+          if (code != ErrorCode.NONE) {
+            String text = Objects.requireNonNullElse(result.errorMessage(), code.name());
+            throw new ToolFailure(
+                code, label + partition + ": " + BlockingAdmin.errorMessage(code, text));
+          }
+          ends.put(partition, result.endOffset());
+        });
+    return ends;
+  }
+
+  public void importCredentials(List<ImportedCredential> all) {
+    for (var part : all.stream().gather(Gatherers.windowFixed(CREDENTIALS_PER_REQUEST)).toList()) {
+      this.<ImportCredentialsResponse>ask(
+          (one, reply) -> new UserAdmin(one).restore(new ImportCredentialsRequest(part), reply));
+    }
+  }
+
+  public long wallMs() {
+    return admin.loop().wallMs();
+  }
+
+  public long monotonicMs() {
+    return admin.loop().nanos() / 1_000_000;
+  }
+
+  /// Waits, with the connections open.
+  public void pause(long ms) {
+    admin.pause(ms);
+  }
+
+  @Override
+  public void close() {
+    admin.close();
+  }
+
+  private SortedMap<TopicPartition, CopyAdmin.Fetched> measured(
+      BiConsumer<Admin, Reply<SortedMap<TopicPartition, CopyAdmin.Fetched>>> fetch) {
+    long beganNanos = admin.loop().nanos();
+    SortedMap<TopicPartition, CopyAdmin.Fetched> fetched = ask(fetch);
+    long nanos = admin.loop().nanos() - beganNanos;
+    long bytes = fetched.values().stream().mapToLong(each -> each.bytes().remaining()).sum();
+    fetched.entrySet().stream()
+        .filter(each -> each.getValue().bytes().hasRemaining())
+        .findFirst()
+        .ifPresent(
+            served -> fetchSize.fetched(bytes, nanos, () -> roundTripNanos(served.getKey())));
+    return fetched;
+  }
+
+  /// Asks the partition's leader, to which a connection is open.
+  private long roundTripNanos(TopicPartition partition) {
+    long beganNanos = admin.loop().nanos();
+    startOffsets(List.of(partition));
+    return admin.loop().nanos() - beganNanos;
+  }
+
+  /// A broker reports a failed download once, and answers the client's retry without records. So
+  /// only its activity tells a missing object from a slow store.
+  ///
+  /// @param count of fetches in a row without records
+  private void explainDelay(TopicPartition partition, long offset, int count) {
+    if (count % DELAYS_PER_CHECK == 0
+        && new Activity(admin, describe().brokers().keySet()).remoteDamage(partition)
+            instanceof String damage) {
+      throw new ToolFailure(
+          "%s%s can't be read from offset %d: %s; './barnabas doctor' has the remedies"
+              .formatted(label, partition, offset, damage));
+    } else if (count == SLOW_MS / FETCH_WAIT_MS) {
+      warnings.accept(
+          "%swaiting for offset %d of %s from remote storage; './barnabas doctor' tests the store"
+              .formatted(label, offset, partition));
+    }
+  }
+
+  private static FetchSize newFetchSize() {
+    return new FetchSize(ProcessHeap.BYTES);
+  }
+
+  private static Map<TopicPartition, Long> at(Collection<TopicPartition> partitions, long time) {
+    Map<TopicPartition, Long> times = new TreeMap<>();
+    partitions.forEach(each -> times.put(each, time));
+    return times;
+  }
+
+  /// Removes a group's members.
+  public void evict(ListGroupsResponse.ListedGroup group, String reason) {
+    new Eviction(admin, reason).ofAll(group);
+  }
+}

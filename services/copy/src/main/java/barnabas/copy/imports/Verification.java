@@ -1,0 +1,158 @@
+package barnabas.copy.imports;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.admin.text.Counts;
+import barnabas.admin.text.Progress;
+import barnabas.client.CommittedOffset;
+import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.cluster.WorkQueue;
+import barnabas.copy.log.PartitionComparison;
+import barnabas.copy.state.ClusterSettings;
+import barnabas.copy.state.GroupOffsets;
+import barnabas.copy.state.KeptGroups;
+import java.util.List;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+
+/// Compares the source of an import with the target, and prints the differences. Owned by the
+/// command's thread.
+public final class Verification {
+  private final ImportContext context;
+  private final ImportPlan plan;
+  private final KeptGroups kept;
+  private final Queue<String> differences = new ConcurrentLinkedQueue<>();
+  private final LongAdder records = new LongAdder();
+
+  /// The source's topics that the target has too.
+  private final SortedMap<String, TopicDefinition> topics = new TreeMap<>();
+
+  public Verification(ImportContext context, ImportPlan plan, KeptGroups kept) {
+    this.context = context;
+    this.kept = kept;
+    this.plan = plan;
+  }
+
+  /// @return whether the target has everything
+  public boolean run() {
+    plan.conflicts().forEach(name -> differences.add(name + ": it is a copy of another topic"));
+    context
+        .schemas()
+        .notAdded()
+        .forEach(
+            key ->
+                differences.add(
+                    key.subject() + " version " + key.version() + ": the schema is missing here"));
+    Stream.of(plan.sources(), plan.takenWithoutSchemas())
+        .forEach(sources -> sources.values().forEach(this::compareTopic));
+    List<TopicPartition> partitions = TopicDefinition.partitionsOf(topics.values());
+    compareRecords(partitions);
+    List<GroupOffsets> groups = GroupOffsets.of(context.source(), partitions, context.report());
+    groups.forEach(this::compareGroup);
+    if (!context.selection().namesTopics()) {
+      compareSettings();
+    }
+    differences.stream().sorted().forEach(context.report()::result);
+    context
+        .report()
+        .result(
+            "compared %s in %s, and %s: %s"
+                .formatted(
+                    Counts.of(records.sum(), "record"),
+                    Counts.partitions(partitions.size()),
+                    Counts.of(groups.size(), "group"),
+                    Counts.of(differences.size(), "difference")));
+    return differences.isEmpty();
+  }
+
+  private void compareTopic(TopicDefinition source) {
+    TopicDefinition copy = plan.targets().get(source.name());
+    if (copy == null) {
+      differences.add(source.name() + ": the topic is missing here");
+    } else if (copy.partitionCount() < source.partitionCount()) {
+      differences.add(source.name() + ": partitions are missing here");
+    } else {
+      topics.put(source.name(), source);
+      context
+          .topics()
+          .differences(source, copy)
+          .forEach(
+              (key, value) ->
+                  differences.add("%s: %s is not %s here".formatted(source.name(), key, value)));
+    }
+  }
+
+  private void compareRecords(List<TopicPartition> partitions) {
+    var queue = new WorkQueue<>(partitions);
+    try (Progress progress = context.report().progress()) {
+      queue.run(
+          () -> {
+            try (Endpoint source = context.source().another();
+                Endpoint target = context.target().another()) {
+              while (queue.next() instanceof TopicPartition partition) {
+                compareRecords(source, target, partition);
+              }
+            }
+          },
+          () -> progress.report(records.sum(), "records compared", -1));
+    }
+  }
+
+  private void compareRecords(Endpoint source, Endpoint target, TopicPartition partition) {
+    String difference =
+        new PartitionComparison(
+                source,
+                target,
+                partition,
+                requireNonNull(topics.get(partition.topic())),
+                requireNonNull(plan.targets().get(partition.topic())))
+            .ofAll(records);
+    if (difference != null) {
+      differences.add(partition + ": " + difference);
+    }
+  }
+
+  private void compareGroup(GroupOffsets source) {
+    GroupOffsets copy = GroupOffsets.of(context.target(), source.group(), source.isQueue());
+    source
+        .offsets()
+        .forEach(
+            (partition, offset) -> {
+              CommittedOffset here = copy.offsets().get(partition);
+              boolean mayHaveMoved =
+                  kept.has(source.group()) || plan.taken().containsKey(partition.topic());
+              if (here != null && here.offset() > offset.offset() && mayHaveMoved) {
+                context
+                    .report()
+                    .note("group " + source.group() + " is further here than at the source");
+              } else if (!offset.equals(here)) {
+                differences.add(
+                    "group %s in %s: offset %d at the source, %s here"
+                        .formatted(
+                            source.group(),
+                            partition,
+                            offset.offset(),
+                            here == null ? "none" : here.offset()));
+              }
+            });
+  }
+
+  private void compareSettings() {
+    ClusterSettings source = ClusterSettings.of(context.source(), differences::add);
+    ClusterSettings copy = ClusterSettings.of(context.target(), differences::add);
+    ClusterSettings missing = source.without(copy);
+    if (!missing.equals(ClusterSettings.NONE)) {
+      differences.add("missing here: " + missing.summary());
+    }
+    ClusterSettings extra = copy.without(source);
+    if (!extra.equals(ClusterSettings.NONE)) {
+      context.report().note("only here: " + extra.summary());
+    }
+  }
+}

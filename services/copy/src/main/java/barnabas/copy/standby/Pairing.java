@@ -1,0 +1,59 @@
+package barnabas.copy.standby;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.image.StandbyState.Role;
+import barnabas.wire.ErrorCode;
+
+/// The rules for which cluster may follow which.
+final class Pairing {
+
+  private Pairing() {}
+
+  /// Whether a cluster follows the other one, or has last done so.
+  static boolean follows(StandbyState cluster, StandbyState other) {
+    return !other.id().isEmpty() && cluster.source().id().equals(other.id());
+  }
+
+  /// Whether one of them has followed the other, or both have followed the same cluster.
+  static boolean areRelated(StandbyState one, StandbyState other) {
+    return follows(one, other)
+        || follows(other, one)
+        || (!one.source().id().isEmpty() && one.source().id().equals(other.source().id()));
+  }
+
+  /// @throws ToolFailure unless the standby may copy from this source
+  static void requireSource(StandbyState standby, StandbyState source) {
+    if (!follows(standby, source)) {
+      throw new ToolFailure(
+          "this cluster is the standby of %s, and --from names another cluster, or one that was reinstalled"
+              .formatted(standby.source().address()));
+    }
+    boolean isClosedBySwitch =
+        standby.role() == Role.SWITCHING
+            && (source.role() == Role.CLOSING || source.role() == Role.CLOSED);
+    if (!isClosedBySwitch && !source.isPrimary()) {
+      // A switch is under way, so the copier waits.
+      throw new ToolFailure(
+          ErrorCode.NOT_LEADER_OR_FOLLOWER,
+          "the source has the role %s, and is not followed until it is a primary again"
+              .formatted(source.role().label()));
+    }
+  }
+
+  /// A standby's open transactions have no coordinator there, so its points could tear them.
+  static void requirePrimary(StandbyState source) {
+    if (!source.isPrimary()) {
+      throw new ToolFailure(
+          "the source is not a primary, but has the role %s; a standby can't follow a standby"
+              .formatted(source.role().label()));
+    }
+  }
+
+  static void requireDistinct(StandbyState one, StandbyState other) {
+    if (!one.id().isEmpty() && one.id().equals(other.id())) {
+      throw ToolFailure.usage(
+          "--from and -b name the same cluster, or clones of one; --from names the primary, and -b the standby");
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package barnabas.copy.standby;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.StandbyAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Names;
+import barnabas.copy.cluster.Report;
+import barnabas.copy.cluster.TopicDefinition;
+import barnabas.metadata.config.InternalTopic;
+import barnabas.metadata.image.MinIsr;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.image.StandbyState.Role;
+import barnabas.wire.AlterStandbyRequest;
+import barnabas.wire.AlterStandbyResponse;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.SqlNames;
+import barnabas.wire.Uuid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// One of the two clusters, as a command sees it. Owned by the command's thread.
+///
+/// @param connect opens further connections with a client id
+/// @param holder a random value that identifies this run of the command
+public record Site(
+    Endpoint endpoint, Function<String, Endpoint> connect, String holder, Report report)
+    implements AutoCloseable {
+
+  private static final int READS_MAX = 5;
+
+  public StandbyState state() {
+    return StandbyState.parse(endpoint.ask((one, reply) -> new StandbyAdmin(one).describe(reply)));
+  }
+
+  /// Gives the cluster a role, and fences the command that has acted for it so far.
+  ///
+  /// @throws ToolFailure with PRODUCER_FENCED if the cluster's state is no longer `before`
+  Claim claim(StandbyState before, Role role, StandbyState.Source source) {
+    StandbyState next = before.next(role, holder, source);
+    String principal = store(next, false);
+    return new Claim(this, next, connect.apply(next.clientId()), principal);
+  }
+
+  /// Acts in the cluster's present epoch, and so fences nobody.
+  public Claim join(StandbyState present) {
+    return new Claim(this, present, connect.apply(present.clientId()), "");
+  }
+
+  /// As [#claim], for a command that makes no further change.
+  public StandbyState setRole(StandbyState before, Role role) {
+    StandbyState next = before.next(role, holder, before.source());
+    store(next, false);
+    return next;
+  }
+
+  /// Ends a promotion.
+  ///
+  /// @param sourceLeaderEpoch new records get higher leader epochs
+  public StandbyState open(StandbyState before, int sourceLeaderEpoch) {
+    StandbyState next = before.next(Role.PRIMARY, holder, before.source());
+    alter(new AlterStandbyRequest(next.text(), false, sourceLeaderEpoch));
+    return next;
+  }
+
+  /// @return this command's principal
+  public String store(StandbyState state, boolean validateOnly) {
+    return alter(new AlterStandbyRequest(state.text(), validateOnly, 0));
+  }
+
+  private String alter(AlterStandbyRequest request) {
+    return endpoint
+        .<AlterStandbyResponse>ask((one, reply) -> new StandbyAdmin(one).alter(request, reply))
+        .principal();
+  }
+
+  /// A command that missed a topic or a partition would leave its transactions open.
+  ///
+  /// @throws ToolFailure unless this user sees all topics, and all partitions accept appends
+  public void requireWritable() {
+    endpoint.requireVisible("this user", Site::isCopied);
+    Topology cluster = endpoint.describe();
+    SortedMap<String, String> minimums =
+        endpoint.ask(
+            (one, reply) -> one.configs().ofTopics(cluster.topics().keySet(), MinIsr.KEY, reply));
+    List<TopicPartition> lacking = new ArrayList<>();
+    for (Topology.Topic topic : cluster.topics().values()) {
+      int minimum = Integer.parseInt(minimums.getOrDefault(topic.name(), "1").strip());
+      for (int index = 0; index < topic.partitions().size(); index++) {
+        var partition = topic.partitions().get(index);
+        if (partition.leaderId() < 0
+            || partition.inSyncReplicas().size()
+                < MinIsr.effective(minimum, partition.replicas().size())) {
+          lacking.add(new TopicPartition(topic.name(), index));
+        }
+      }
+    }
+    if (!lacking.isEmpty()) {
+      throw new ToolFailure(
+          ErrorCode.NOT_ENOUGH_REPLICAS,
+          "%s lack a leader or replicas in sync; './barnabas cluster' says what to do"
+              .formatted(Names.list(lacking)));
+    }
+  }
+
+  /// Runs a read of several requests while a copier may go on. The copier can spoil such a read:
+  /// the next point may delete a topic or the entries of the point that was read. So a failure or a
+  /// fault counts only in the last attempt, which follows at once if the topics have not changed.
+  public <T> T readBesideCopier(Function<Site, T> read, Predicate<T> isSound) {
+    for (int attempt = 1; attempt < READS_MAX; attempt++) {
+      Map<String, Uuid> before = topicIds();
+      boolean isTrimmed = false;
+      try {
+        T result = read.apply(abandoningWithout(before));
+        if (isSound.test(result)) {
+          return result;
+        }
+      } catch (ToolFailure failure) {
+        isTrimmed = failure.code() == ErrorCode.OFFSET_NOT_AVAILABLE;
+      }
+      if (!isTrimmed && before.equals(topicIds())) {
+        break;
+      }
+    }
+    return read.apply(this);
+  }
+
+  /// As [#readBesideCopier], for a check that throws when it fails.
+  public void checkBesideCopier(Consumer<Site> check) {
+    var _ =
+        readBesideCopier(
+            site -> {
+              check.accept(site);
+              return true;
+            },
+            _ -> true);
+  }
+
+  /// A view whose requests fail once one of the topics is deleted, instead of waiting for a leader.
+  private Site abandoningWithout(Map<String, Uuid> topics) {
+    List<String> names = List.copyOf(topics.keySet());
+    Predicate<Topology> lacksOne = cluster -> !idsOf(cluster).equals(topics);
+    return new Site(
+        endpoint.abandoningIf(names, lacksOne),
+        connect.andThen(further -> further.abandoningIf(names, lacksOne)),
+        holder,
+        report);
+  }
+
+  private Map<String, Uuid> topicIds() {
+    return idsOf(endpoint.describe());
+  }
+
+  private static Map<String, Uuid> idsOf(Topology cluster) {
+    Map<String, Uuid> ids = new TreeMap<>();
+    cluster.topics().values().forEach(topic -> ids.put(topic.name(), topic.id()));
+    return ids;
+  }
+
+  /// The topics that a standby copies, if they are selected.
+  public SortedMap<String, TopicDefinition> topics() {
+    return TopicDefinition.of(endpoint, endpoint.describe(), topic -> isCopied(topic.name()));
+  }
+
+  /// The same without their configs, in one request.
+  List<TopicDefinition> topicsWithoutConfigs() {
+    return endpoint.describe().topics().values().stream()
+        .filter(topic -> isCopied(topic.name()))
+        .map(
+            topic ->
+                new TopicDefinition(
+                    topic.name(),
+                    topic.id().toString(),
+                    topic.partitions().size(),
+                    -1,
+                    new TreeMap<>(),
+                    new TreeMap<>()))
+        .toList();
+  }
+
+  /// Groups and transactions are copied by their results, and SQL's election names brokers.
+  public static boolean isCopied(String topic) {
+    return InternalTopic.named(topic) == null
+        && !topic.equals(StandbyState.STAGING_TOPIC)
+        && !topic.equals(SqlNames.SERVERS);
+  }
+
+  @Override
+  public void close() {
+    endpoint.close();
+  }
+}

@@ -1,0 +1,117 @@
+package barnabas.copy.standby;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.admin.records.CheckedBatches;
+import barnabas.client.CopyAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.BatchStream;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Report;
+import barnabas.copy.cluster.TopicDefinition;
+import barnabas.record.ControlMarker;
+import barnabas.record.RecordBatch;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Gatherers;
+
+/// Finds how the source has ended the transactions that were open where its logs part from this
+/// cluster's. Owned by the command's thread.
+///
+/// A promotion writes its markers directly at those offsets. So a few fetches of many partitions
+/// find nearly all, and only the rest costs round trips for each partition.
+public final class SourceMarkers {
+  private static final int PARTITIONS_PER_FETCH = 250;
+
+  /// Holds about 200 markers.
+  private static final int PARTITION_BYTES = 16 << 10;
+
+  /// A promotion writes one marker for each open transaction.
+  private static final int SCANNED_OFFSETS_MAX = 100_000;
+
+  private final Endpoint source;
+  private final Report report;
+
+  /// Whether each producer's first marker is a commit.
+  private final Map<TopicPartition, Map<Long, Boolean>> outcomes = new HashMap<>();
+
+  private final Set<TopicPartition> scanned = new HashSet<>();
+
+  public SourceMarkers(Endpoint source, Report report, List<TopicDivergence> topics) {
+    this.source = source;
+    this.report = report;
+    Map<TopicPartition, CopyAdmin.Position> ends = new TreeMap<>();
+    for (TopicDivergence each : topics) {
+      for (TopicPartition partition : each.topic().partitions()) {
+        long commonEnd = each.commonEnds().get(partition.partition());
+        if (each.stableEnds().get(partition.partition()) < commonEnd
+            && each.atSource() instanceof TopicDefinition original) {
+          ends.put(partition, new CopyAdmin.Position(original.topicId(), commonEnd, -1));
+        }
+      }
+    }
+    ends.entrySet().stream()
+        .gather(Gatherers.windowFixed(PARTITIONS_PER_FETCH))
+        .forEach(this::fetch);
+  }
+
+  /// Whether the source has committed a producer's transaction that was open at the common end.
+  boolean hasCommitted(TopicDivergence topic, TopicPartition partition, long producerId) {
+    if (!of(partition).containsKey(producerId) && scanned.add(partition)) {
+      scan(topic, partition);
+    }
+    return of(partition).getOrDefault(producerId, false);
+  }
+
+  private void fetch(List<Map.Entry<TopicPartition, CopyAdmin.Position>> part) {
+    Map<TopicPartition, CopyAdmin.Position> positions = new TreeMap<>();
+    part.forEach(each -> positions.put(each.getKey(), each.getValue()));
+    var limits =
+        new CopyAdmin.Limits(false, 0, PARTITIONS_PER_FETCH * PARTITION_BYTES, 0, PARTITION_BYTES);
+    SortedMap<TopicPartition, CopyAdmin.Fetched> all =
+        source.ask((one, reply) -> new CopyAdmin(one).fetch(positions, limits, reply));
+    all.forEach(
+        (partition, fetched) -> {
+          long from = requireNonNull(positions.get(partition)).offset();
+          CheckedBatches.of(partition, from, fetched).all().stream()
+              .filter(batch -> batch.baseOffset() < from + SCANNED_OFFSETS_MAX)
+              .forEach(batch -> note(partition, batch));
+        });
+  }
+
+  private void scan(TopicDivergence topic, TopicPartition partition) {
+    long commonEnd = topic.commonEnds().get(partition.partition());
+    long start = requireNonNull(source.startOffsets(List.of(partition)).get(partition));
+    long end = requireNonNull(source.endOffsets(List.of(partition)).get(partition));
+    if (start > commonEnd) {
+      report.note(
+          "the source has deleted its records of %s since the promotion, so the saved records may repeat a transaction that it had committed"
+              .formatted(partition));
+      return;
+    }
+    var range =
+        new BatchStream.Range(commonEnd, Math.min(end, commonEnd + SCANNED_OFFSETS_MAX), false);
+    BatchStream.scan(
+        source,
+        requireNonNull(topic.atSource()),
+        partition,
+        range,
+        batch -> note(partition, batch));
+  }
+
+  private void note(TopicPartition partition, RecordBatch batch) {
+    if (batch.isControl()) {
+      ControlMarker.in(batch)
+          .ifPresent(marker -> of(partition).putIfAbsent(batch.producerId(), marker.committed()));
+    }
+  }
+
+  private Map<Long, Boolean> of(TopicPartition partition) {
+    return outcomes.computeIfAbsent(partition, _ -> new HashMap<>());
+  }
+}

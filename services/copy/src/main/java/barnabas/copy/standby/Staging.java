@@ -1,0 +1,253 @@
+package barnabas.copy.standby;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.admin.connection.BlockingAdmin;
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.CopyAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.client.Topology;
+import barnabas.copy.cluster.BatchStream;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.TopicDefinition;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.schema.StagedBatches;
+import barnabas.metadata.schema.StagedEntry;
+import barnabas.metadata.schema.StagedPoint;
+import barnabas.record.BatchBuilder;
+import barnabas.record.Record;
+import barnabas.record.RecordBatch;
+import barnabas.wire.CreateTopicsResponse.CreatableTopicResult;
+import barnabas.wire.ErrorCode;
+import barnabas.wire.Reader;
+import barnabas.wire.Writer;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The standby's topic with the points, and with the entries that wait for one
+/// (docs/format/standby.md). Owned by the command's thread.
+public final class Staging {
+
+  static final TopicPartition PARTITION = new TopicPartition(StandbyState.STAGING_TOPIC, 0);
+
+  private static final int REPLICAS = 3;
+
+  /// For ListOffsets: the record with the largest timestamp.
+  private static final long MAX_TIMESTAMP = -3;
+
+  private static final int BATCH_BYTES = 1 << 20;
+  private static final int RECENT_BYTES_MAX = 24 << 20;
+
+  /// More than the headers of a batch, a record and an entry take.
+  private static final int HEADER_BYTES = 128;
+
+  private static final long TRIM_INTERVAL_MS = 5_000;
+  private static final Map<String, String> CONFIGS =
+      Map.of(
+          "cleanup.policy", "delete",
+          "flush.messages", "1",
+          "segment.bytes", Integer.toString(64 << 20),
+          "unclean.leader.election.enable", "false");
+
+  private final Endpoint cluster;
+  private final TopicDefinition topic;
+  private final Appends appends;
+
+  /// The encoded entries that are in no batch yet.
+  private final List<ByteBuffer> waiting = new ArrayList<>();
+
+  private int waitingBytes;
+
+  /// The entries since the last point, unless they are too large. They save reading the topic.
+  private final List<ByteBuffer> recent = new ArrayList<>();
+
+  private long recentBytes;
+  private long endOffset;
+  private long trimmedMs;
+
+  /// A point, and its offset in the topic.
+  ///
+  /// @param entries its encoded entries; null if they must be read from the topic
+  record Stored(StagedPoint point, long offset, @Nullable List<ByteBuffer> entries) {}
+
+  private Staging(Endpoint cluster, TopicDefinition topic, long endOffset) {
+    this.cluster = cluster;
+    this.topic = topic;
+    this.appends = new Appends(cluster);
+    this.endOffset = endOffset;
+  }
+
+  /// For reading, while a copier may go on. Null if there is no such topic.
+  public static @Nullable Staging toRead(Endpoint cluster) {
+    return find(cluster) instanceof TopicDefinition topic
+        ? new Staging(
+            cluster, topic, requireNonNull(cluster.endOffsets(List.of(PARTITION)).get(PARTITION)))
+        : null;
+  }
+
+  /// Creates the topic if need be, and fences its earlier writers.
+  static Staging open(Claim claim) {
+    Endpoint cluster = claim.endpoint();
+    TopicDefinition topic = find(cluster);
+    if (topic == null) {
+      short replicas = (short) Math.min(REPLICAS, cluster.describe().brokers().size());
+      cluster.<CreatableTopicResult>ask(
+          BlockingAdmin.unless(
+              List.of(ErrorCode.TOPIC_ALREADY_EXISTS),
+              CreatableTopicResult.DEFAULT,
+              (one, reply) ->
+                  one.createTopic(PARTITION.topic(), 1, replicas, new TreeMap<>(CONFIGS), reply)));
+      topic = find(cluster);
+    }
+    if (topic == null) {
+      throw new ToolFailure(ErrorCode.REQUEST_TIMED_OUT, PARTITION.topic() + " does not appear");
+    }
+    return new Staging(cluster, topic, requireNonNull(claim.fence(List.of(topic)).get(PARTITION)));
+  }
+
+  /// Discards all points. The cluster can't be promoted until it has a new one.
+  static void delete(Claim claim) {
+    claim.delete(Stream.ofNullable(find(claim.endpoint())).toList());
+  }
+
+  private static @Nullable TopicDefinition find(Endpoint cluster) {
+    return TopicDefinition.of(
+            cluster, cluster.describe(), each -> each.name().equals(PARTITION.topic()))
+        .get(PARTITION.topic());
+  }
+
+  /// While a replica is missing, it may have a sound copy of what the leader can't read.
+  boolean hasAllReplicas() {
+    return cluster.describe().topic(PARTITION.topic()) instanceof Topology.Topic described
+        && described.partitions().stream()
+            .allMatch(each -> each.inSyncReplicas().containsAll(each.replicas()));
+  }
+
+  /// The offset of the next entry.
+  long nextOffset() {
+    return endOffset + waiting.size();
+  }
+
+  /// The entry is durable at the latest when the next point is.
+  void add(StagedEntry entry) {
+    ByteBuffer encoded = encode(entry);
+    waiting.add(encoded);
+    waitingBytes += encoded.remaining() + HEADER_BYTES;
+    recentBytes += encoded.remaining() + HEADER_BYTES;
+    if (recentBytes > RECENT_BYTES_MAX) {
+      recent.clear();
+    } else {
+      recent.add(encoded);
+    }
+    if (waitingBytes >= BATCH_BYTES) {
+      endBatch();
+    }
+  }
+
+  private void flush() {
+    endBatch();
+    appends.flush();
+  }
+
+  /// Stores a point. All its entries and direct appends must be durable or added, and the previous
+  /// point applied.
+  ///
+  /// @param usedProducerId makes this cluster skip the source's producer ids, also those of
+  ///   producers that have written nothing yet and may come here after a promotion
+  Stored store(StagedPoint point, long usedProducerId) {
+    flush();
+    long offset = endOffset;
+    var batch =
+        new BatchBuilder().producer(usedProducerId, (short) RecordBatch.NONE, RecordBatch.NONE);
+    // Only points have timestamps, so the log's largest one is the time of the last point.
+    batch.append(point.timeMs(), null, encode(point));
+    boolean trims = Math.abs(point.timeMs() - trimmedMs) >= TRIM_INTERVAL_MS;
+    trimmedMs = trims ? point.timeMs() : trimmedMs;
+    append(batch, trims ? point.firstOffset() : 0);
+    appends.flush();
+    boolean hasAll = recent.size() == offset - point.firstOffset();
+    var stored = new Stored(point, offset, hasAll ? List.copyOf(recent) : null);
+    recent.clear();
+    recentBytes = 0;
+    return stored;
+  }
+
+  /// Null if there is none.
+  @Nullable Stored lastPoint() {
+    // A later point may have the same time, or an earlier one if the copier's clock was set back.
+    SortedMap<TopicPartition, Long> newest =
+        cluster.ask((one, reply) -> one.listOffsets(Map.of(PARTITION, MAX_TIMESTAMP), reply));
+    long found = requireNonNull(newest.get(PARTITION));
+    List<Stored> last = new ArrayList<>();
+    // A running copier may have stored that point since the end was read.
+    read(
+        found >= 0
+            ? found
+            : requireNonNull(cluster.startOffsets(List.of(PARTITION)).get(PARTITION)),
+        Math.max(endOffset, found + 1),
+        (offset, entry) -> {
+          if (entry instanceof StagedPoint point) {
+            last.clear();
+            last.add(new Stored(point, offset, null));
+          }
+        });
+    return last.isEmpty() ? null : last.getFirst();
+  }
+
+  /// Visits the entries of a point in their order.
+  void readEntries(Stored stored, Consumer<StagedEntry> visitor) {
+    if (stored.entries instanceof List<ByteBuffer> entries) {
+      entries.forEach(each -> visitor.accept(StagedEntry.read(new Reader(each.duplicate()))));
+    } else {
+      read(stored.point.firstOffset(), stored.offset, (_, entry) -> visitor.accept(entry));
+    }
+  }
+
+  private void read(long from, long until, BiConsumer<Long, StagedEntry> visitor) {
+    var range = new BatchStream.Range(from, until, false);
+    var stream = new BatchStream(cluster, PARTITION, topic.topicId(), range);
+    try {
+      while (stream.record() instanceof Record record) {
+        visitor.accept(
+            record.offset(), StagedEntry.read(new Reader(requireNonNull(record.value()))));
+        stream.skipRecord();
+      }
+    } catch (BatchStream.Deleted _) {
+      throw new ToolFailure(
+          ErrorCode.OFFSET_NOT_AVAILABLE, "the copier has stored a newer point meanwhile");
+    }
+  }
+
+  private void endBatch() {
+    if (!waiting.isEmpty()) {
+      var batch = new BatchBuilder(waitingBytes);
+      waiting.forEach(each -> batch.append(RecordBatch.NONE, null, each.duplicate()));
+      waiting.clear();
+      waitingBytes = 0;
+      append(batch, 0);
+    }
+  }
+
+  private void append(BatchBuilder batch, long logStartOffset) {
+    RecordBatch built = batch.baseOffset(endOffset).build();
+    appends.add(
+        PARTITION,
+        new CopyAdmin.Batches(topic.topicId(), endOffset, logStartOffset, built.bytes()));
+    endOffset = built.nextOffset();
+  }
+
+  private static ByteBuffer encode(StagedEntry entry) {
+    int batchBytes = entry instanceof StagedBatches staged ? staged.batches().remaining() : 0;
+    var out = new Writer(ByteBuffer.allocate(batchBytes + HEADER_BYTES));
+    entry.write(out);
+    return out.toBuffer();
+  }
+}

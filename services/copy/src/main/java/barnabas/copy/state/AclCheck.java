@@ -1,0 +1,106 @@
+package barnabas.copy.state;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.AclAdmin;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Names;
+import barnabas.metadata.acl.PatternType;
+import barnabas.metadata.acl.Permission;
+import barnabas.metadata.acl.ResourcePattern;
+import barnabas.metadata.acl.ResourceType;
+import barnabas.wire.CreateAclsRequest.AclCreation;
+import barnabas.wire.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Refuses a copy that users could read although the source's ACLs forbid that.
+///
+/// @param isWaived whether the user accepts that
+public record AclCheck(boolean isWaived) {
+
+  /// For a copy that includes the ACLs.
+  public void require(ClusterSettings source, Endpoint target) {
+    require(source, target, Map.of());
+  }
+
+  /// @param topics the topics that are copied without the ACLs: their names in the source, by their
+  ///   names in the target
+  public void require(ClusterSettings source, Endpoint target, Map<String, String> topics) {
+    if (isWaived || source.acls().isEmpty()) {
+      return;
+    }
+    try {
+      target.<List<AclCreation>>ask((one, reply) -> new AclAdmin(one).list(reply));
+    } catch (ToolFailure refused) {
+      if (refused.code() == ErrorCode.SECURITY_DISABLED) {
+        refuse(
+            "the original cluster has ACLs, but this cluster has no authorizer, so everyone could read all records");
+      } else if (refused.code() == ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
+        refuse("the original cluster has ACLs, and this user may not read this cluster's");
+      }
+      throw refused;
+    }
+    if (!topics.isEmpty()) {
+      requireProtected(source, target, topics);
+    }
+  }
+
+  /// Refuses for a reason, unless the option is given.
+  public void refuse(String reason) {
+    if (!isWaived) {
+      throw new ToolFailure(reason + "; --without-acls goes on anyway");
+    }
+  }
+
+  private void requireProtected(
+      ClusterSettings source, Endpoint target, Map<String, String> topics) {
+    ClusterSettings present = ClusterSettings.aclsOnly(target, this::refuse);
+    boolean isOpen = DefaultAccess.of(target) == DefaultAccess.ALLOWED;
+    List<String> opened = new ArrayList<>();
+    List<String> undenied = new ArrayList<>();
+    topics.forEach(
+        (copy, original) -> {
+          List<Rule> before = rules(source, original);
+          List<Rule> after = rules(present, copy);
+          if (before.stream().anyMatch(rule -> rule.denies && !after.contains(rule))) {
+            undenied.add(copy);
+          } else if (isOpen && after.isEmpty() && !before.isEmpty()) {
+            opened.add(copy);
+          }
+        });
+    if (!undenied.isEmpty()) {
+      refuse(
+          "this cluster lacks the original DENY ACLs of %s; add those ACLs first"
+              .formatted(Names.list(undenied)));
+    } else if (!opened.isEmpty()) {
+      refuse(
+          "everyone could read %s here, unlike in the original cluster; add ACLs first"
+              .formatted(Names.list(opened)));
+    }
+  }
+
+  private static List<Rule> rules(ClusterSettings settings, String topic) {
+    return settings.acls().stream()
+        .filter(acl -> covers(acl, topic))
+        .map(
+            acl ->
+                new Rule(
+                    acl.principal(),
+                    acl.host(),
+                    acl.operation(),
+                    acl.permissionType() == Permission.DENY.code()))
+        .toList();
+  }
+
+  private static boolean covers(ClusterSettings.Acl acl, String topic) {
+    String name = acl.resourceName();
+    return acl.resourceType() == ResourceType.TOPIC.code()
+        && (acl.patternType() == PatternType.PREFIXED.code()
+            ? topic.startsWith(name)
+            : name.equals(topic) || name.equals(ResourcePattern.WILDCARD));
+  }
+
+  /// An ACL without its resource.
+  private record Rule(String principal, String host, byte operation, boolean denies) {}
+}

@@ -1,0 +1,26 @@
+package barnabas.copy.state;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Names;
+import java.util.Collection;
+import java.util.List;
+
+/// The groups whose offsets in the target may differ from the copied ones.
+///
+/// @param groups `*` stands for all
+public record KeptGroups(List<String> groups) {
+
+  public boolean has(String group) {
+    return groups.contains(group) || groups.contains("*");
+  }
+
+  /// @throws ToolFailure unless all these groups were named
+  public void require(Collection<String> differing) {
+    List<String> unnamed = differing.stream().filter(group -> !has(group)).toList();
+    if (!unnamed.isEmpty()) {
+      throw new ToolFailure(
+          "the groups %s have other offsets here, so the topics stay closed; stop them and delete those offsets, or name them with --keep-offsets"
+              .formatted(Names.list(unnamed)));
+    }
+  }
+}
