@@ -44,11 +44,7 @@ final class StatePieces {
         image.configs().subMap(ConfigResource.ALL_BROKERS, ConfigResource.group("")).entrySet()) {
       for (var config : each.getValue().entrySet()) {
         String name = config.getKey();
-        ConfigKey key = configs.catalogue().broker(name);
-        if (key == null
-            || key.sensitive()
-            || configs.catalogue().ignores(name, config.getValue())
-            || !each.getKey().equals(ConfigResource.ALL_BROKERS)) {
+        if (!configs.mayLeaveCluster(each.getKey(), name, config.getValue())) {
           changes.add(ImageEvents.config(each.getKey(), name, null));
         }
       }

@@ -81,6 +81,10 @@ final class ApiRights {
           List.of("DESCRIBE CLUSTER");
       case DESCRIBE_CLIENT_QUOTAS, LIST_CONFIG_RESOURCES -> List.of("DESCRIBE_CONFIGS CLUSTER");
       case ALTER_CLIENT_QUOTAS -> List.of("ALTER_CONFIGS CLUSTER");
+      case TAKE_STANDBY_POINT ->
+          version == 0
+              ? List.of("CLUSTER_ACTION CLUSTER")
+              : List.of("CLUSTER_ACTION CLUSTER", "DESCRIBE CLUSTER", "DESCRIBE_CONFIGS CLUSTER");
       default -> needsOfNewerApis(key);
     };
   }
@@ -92,7 +96,7 @@ final class ApiRights {
       case SHARE_FETCH, ALTER_SHARE_GROUP_OFFSETS -> List.of("READ GROUP", "READ TOPIC");
       case SHARE_ACKNOWLEDGE -> List.of("READ GROUP");
       case IMPORT_RECORDS -> List.of("CLUSTER_ACTION CLUSTER", "WRITE TOPIC");
-      case PREPARE_BACKUP, ADOPT_TOPIC, TAKE_OVER_STORES, TAKE_STANDBY_POINT, IMPORT_COMMITS ->
+      case PREPARE_BACKUP, ADOPT_TOPIC, TAKE_OVER_STORES, IMPORT_COMMITS ->
           List.of("CLUSTER_ACTION CLUSTER");
       case EXPORT_CREDENTIALS, IMPORT_CREDENTIALS, ALTER_STANDBY -> List.of("ALTER CLUSTER");
       case DESCRIBE_STANDBY -> List.of("DESCRIBE CLUSTER");
@@ -144,7 +148,10 @@ final class ApiRights {
           "Only for the token's owner and renewers, and not with a token.";
       case DESCRIBE_DELEGATION_TOKEN ->
           "Not with a token. Lists a token for its owner, requester and renewers, and with `DESCRIBE` on it or `DESCRIBE_TOKENS` on its owner.";
-      case FETCH -> "No client may fetch as a replica.";
+      case FETCH ->
+          "No client may fetch as a replica. `READ` on `_barnabas_standby` counts only with `ALTER` on the cluster, in every API.";
+      case TAKE_STANDBY_POINT ->
+          "From version 1 on, also `DESCRIBE` and `DESCRIBE_CONFIGS` on the cluster, and `ALTER` for the users' credentials.";
       case METADATA -> "Omits other topics. Creating a topic also needs what CreateTopics needs.";
       case DESCRIBE_TOPIC_PARTITIONS, OFFSET_FETCH, DESCRIBE_TRANSACTIONS ->
           "Omits topics without `DESCRIBE`.";

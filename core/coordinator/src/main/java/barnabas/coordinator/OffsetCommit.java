@@ -146,7 +146,7 @@ public final class OffsetCommit {
       return ErrorCode.UNKNOWN_MEMBER_ID;
     }
     return version >= FIRST_WITH_GROUP_NOT_FOUND
-        ? ErrorCode.GROUP_ID_NOT_FOUND
+        ? context.groupNotFound(generation)
         : ErrorCode.ILLEGAL_GENERATION;
   }
 

@@ -365,7 +365,7 @@ public final class Partitions {
       delete(id);
       return;
     }
-    PartitionSettings current = settings.of(image, topic);
+    PartitionSettings current = settings.of(image, topic, id.index());
     Move move = state.move();
     if (move != null && move.newcomers().contains(brokerId)) {
       // The old replicas are deleted once this one is in sync.

@@ -12,6 +12,7 @@ public enum ProblemKind {
   REPLICA_UNREADABLE,
   RECORDS_LOST,
   PARTITIONS_OFFLINE,
+  PARTITIONS_PENDING,
   UNDER_MIN_ISR,
   STANDBY_CHANGE_STUCK,
   CERTIFICATE_EXPIRED,
@@ -84,6 +85,7 @@ public enum ProblemKind {
     return switch (this) {
       case REPLICA_UNREADABLE,
           RECORDS_LOST,
+          PARTITIONS_PENDING,
           STORE_UNREADABLE,
           REMOTE_OBJECT_DAMAGED,
           UPLOADS_DELAYED,

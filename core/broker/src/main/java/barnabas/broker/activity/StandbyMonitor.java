@@ -62,7 +62,7 @@ final class StandbyMonitor {
       roleSeenMs = nowMs;
     }
     if (state.isPrimary()) {
-      return new Reading(null, List.of());
+      return new Reading(null, StandbyProblems.ofPending(shard.promoted().pending()));
     }
     long timeMs = pointMs == null ? NO_POINT : pointMs;
     var row =

@@ -7,12 +7,33 @@ import barnabas.wire.Problem;
 import barnabas.wire.ProblemKind;
 import java.time.Instant;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.stream.Collectors;
 
-/// Finds the problems of a cluster that is no primary, as far as one broker knows them.
+/// Finds the problems of a standby and its promotion, as far as one broker knows them.
 record StandbyProblems(StandbyState state, StandbyRow row, long ageMsMax) {
   private static final String SUBJECT = "cluster";
   private static final String RUN_COPIER =
       "Check that './barnabas standby follow' runs, and read its log.";
+
+  /// The limit on the pending topics that are reported, and on the partitions named for each.
+  private static final int NAMED_MAX = 20;
+
+  /// The problems of a primary whose promotion has left partitions pending.
+  static List<Problem> ofPending(SortedMap<String, SortedSet<Integer>> pending) {
+    return pending.entrySet().stream()
+        .limit(NAMED_MAX)
+        .map(
+            each ->
+                new Problem(
+                    ProblemKind.PARTITIONS_PENDING,
+                    each.getKey(),
+                    "Clients can't use " + named(each.getKey(), each.getValue()),
+                    "a leader or enough replicas were missing when this cluster was promoted",
+                    "Start their brokers. Then a running copier or './barnabas standby promote --execute' finishes them."))
+        .toList();
+  }
 
   /// @param roleMs how long this broker has seen the present role
   List<Problem> find(long roleMs) {
@@ -32,6 +53,15 @@ record StandbyProblems(StandbyState state, StandbyRow row, long ageMsMax) {
       case PROMOTING ->
           stuckIf(isOverdue, "Run the interrupted './barnabas standby promote' or 'switch' again.");
     };
+  }
+
+  private static String named(String topic, SortedSet<Integer> indexes) {
+    String more =
+        indexes.size() > NAMED_MAX ? " and %d more".formatted(indexes.size() - NAMED_MAX) : "";
+    return indexes.stream()
+        .limit(NAMED_MAX)
+        .map(index -> topic + "-" + index)
+        .collect(Collectors.joining(", ", "", more));
   }
 
   private boolean hasRecentPoint() {

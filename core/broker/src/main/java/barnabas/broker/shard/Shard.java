@@ -73,6 +73,7 @@ public final class Shard {
   private final ArrayDeque<Early> early = new ArrayDeque<>();
   private final List<Consumer<ClusterDelta>> followers = new ArrayList<>();
   private final ExpectedFencings fencings = new ExpectedFencings(this);
+  private final PromotedTopics promoted = new PromotedTopics();
   private List<Shard> shards = List.of();
   private ClusterImage image = ClusterImage.EMPTY;
   private long imageIndex = -1;
@@ -182,6 +183,10 @@ public final class Shard {
   /// This broker's settings, as of this loop's image.
   public BrokerSettings settings() {
     return settings;
+  }
+
+  public PromotedTopics promoted() {
+    return promoted;
   }
 
   /// The partitions that are placed here.
@@ -363,6 +368,7 @@ public final class Shard {
     if (!delta.changedConfigs().isEmpty()) {
       settings = BrokerSettings.of(configs, image);
     }
+    promoted.follow(delta, settings.standby());
     if (Features.reached(image, Features.UNLOADING_LEVEL)) {
       logs.enableUnloading(image.replicas().of(links.nodeId()));
     }

@@ -36,6 +36,10 @@ public record PointAnswers(
     List<PausedCoordinator> paused,
     List<PausedCoordinator> resumed) {
 
+  /// For a point without steps, in which no partition has an end.
+  public static final PointAnswers NONE =
+      new PointAnswers("", List.of(), List.of(), Map.of(), List.of(), List.of());
+
   /// Builds the point. An answer counts only if its sender is still the leader in the same epoch: a
   /// deposed leader does not know what its successor has committed.
   ///
@@ -74,7 +78,7 @@ public record PointAnswers(
   }
 
   private String obstacleIn(ClusterImage image) {
-    if (!obstacle.isEmpty()) {
+    if (!obstacle.isEmpty() || equals(NONE)) {
       return obstacle;
     }
     // The ends may lack the last results that were made of such a topic.

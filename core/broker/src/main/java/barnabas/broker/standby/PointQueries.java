@@ -99,7 +99,8 @@ public final class PointQueries {
         loop,
         partitions(loop, wanted),
         each -> {
-          if (each.isEstablishedLeader()) {
+          if (each.isEstablishedLeader()
+              && !loop.promoted().isPending(each.topic(), each.id().partition())) {
             found.add(
                 new LogEnd(
                     each.id().topicId(),

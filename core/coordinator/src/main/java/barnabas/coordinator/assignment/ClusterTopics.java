@@ -104,6 +104,11 @@ public final class ClusterTopics implements TopicCatalogue {
   }
 
   @Override
+  public boolean hasBeenStandby() {
+    return StandbyState.of(image).hasBeenStandby();
+  }
+
+  @Override
   public SortedSet<String> matching(String regex) {
     Matching matching = kept.get(regex);
     if (matching == null) {

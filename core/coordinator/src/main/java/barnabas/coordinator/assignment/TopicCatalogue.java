@@ -33,6 +33,9 @@ public interface TopicCatalogue {
   /// The time before which the retention of no offset begins.
   long offsetsKeptSinceMs(long nowMs);
 
+  /// Whether the cluster follows another one, or ever has.
+  boolean hasBeenStandby();
+
   /// The names that a regular expression matches as a whole.
   ///
   /// @param regex one in which [#faultOf] finds no fault

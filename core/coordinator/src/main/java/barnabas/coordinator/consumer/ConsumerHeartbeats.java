@@ -138,7 +138,7 @@ public final class ConsumerHeartbeats {
         || stored.share(group.id) != null
         || stored.hasStreamsMembers(group.id)
         || (!joins && before.isNothing())) {
-      return GroupChange.none(before, refused(notFound(group.id)));
+      return GroupChange.none(before, refused(notFound(group.id, heartbeat.epoch())));
     }
     int membersMax = context.settings().consumer().membersMax();
     Refusal refusal = groups.rules().refusal(group.id, draft.group(), heartbeat, membersMax);
@@ -158,9 +158,9 @@ public final class ConsumerHeartbeats {
     return GroupChange.of(classicEnds, group.id, draft, response(group, draft, heartbeat));
   }
 
-  private Refusal notFound(String groupId) {
+  private Refusal notFound(String groupId, int epoch) {
     return new Refusal(
-        ErrorCode.GROUP_ID_NOT_FOUND,
+        context.groupNotFound(epoch),
         classicGroups.exists(groupId)
             ? "Group " + groupId + " is not a consumer group."
             : "Group " + groupId + " not found.");
@@ -233,7 +233,7 @@ public final class ConsumerHeartbeats {
     ConsumerGroup stored = context.stored().consumer(request.groupId());
     Refusal refusal =
         stored.isNothing()
-            ? notFound(request.groupId())
+            ? notFound(request.groupId(), request.memberEpoch())
             : ConsumerGroupRules.membership(request.groupId(), stored, id, request.instanceId());
     if (refusal != null) {
       context.answer(answer, refused(refusal), ConsumerHeartbeats::refused);

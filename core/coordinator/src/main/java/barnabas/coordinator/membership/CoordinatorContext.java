@@ -36,6 +36,16 @@ public record CoordinatorContext(
     return engine.state();
   }
 
+  /// The error for a request whose group is missing, or of another type. A member of a standby's
+  /// source must join again, since only its offsets were copied. GROUP_ID_NOT_FOUND would end it.
+  ///
+  /// @param epoch the member's; 0 or less unless it takes itself for a member
+  public ErrorCode groupNotFound(int epoch) {
+    return epoch > 0 && topics.hasBeenStandby()
+        ? ErrorCode.UNKNOWN_MEMBER_ID
+        : ErrorCode.GROUP_ID_NOT_FOUND;
+  }
+
   /// Submits a command, which is decided on the latest state.
   ///
   /// @param answered gets the response once it is committed

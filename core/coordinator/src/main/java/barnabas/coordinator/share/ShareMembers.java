@@ -173,7 +173,9 @@ public final class ShareMembers {
       @Nullable ShareMemberValue member) {
     int epoch = request.memberEpoch();
     if (group == null) {
-      return epoch == JOINS && isFree(request.groupId()) ? null : notFound(request.groupId());
+      return epoch == JOINS && isFree(request.groupId())
+          ? null
+          : new Refusal(context.groupNotFound(epoch), notFound(request.groupId()).reason());
     }
     if (member == null && epoch != JOINS) {
       return new Refusal(

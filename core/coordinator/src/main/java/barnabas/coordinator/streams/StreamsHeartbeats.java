@@ -98,7 +98,10 @@ public final class StreamsHeartbeats {
           context.stored().hasMembers(groupId)
               || classicGroups.group(groupId) != null
               || context.stored().share(groupId) != null;
-      return joins && !taken ? null : StreamsDescriptions.notFound(groupId, classicGroups);
+      String reason = StreamsDescriptions.notFound(groupId, classicGroups).reason();
+      return joins && !taken
+          ? null
+          : new Refusal(context.groupNotFound(request.memberEpoch()), reason);
     }
     return joins
         ? StreamsRequests.ofJoin(

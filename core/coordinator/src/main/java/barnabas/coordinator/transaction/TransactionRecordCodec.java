@@ -7,7 +7,6 @@ import barnabas.coordinator.engine.RecordCodec;
 import barnabas.coordinator.schema.TransactionLogKey;
 import barnabas.coordinator.schema.TransactionLogValue;
 import barnabas.wire.Reader;
-import barnabas.wire.StreamsGroupHeartbeatRequest.KeyValue;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedSet;

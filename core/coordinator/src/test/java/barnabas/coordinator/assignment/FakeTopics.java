@@ -25,6 +25,11 @@ public final class FakeTopics implements TopicCatalogue, HoldLink {
   }
 
   @Override
+  public boolean hasBeenStandby() {
+    return false;
+  }
+
+  @Override
   public long offsetsKeptSinceMs(long nowMs) {
     return 0;
   }

@@ -21,6 +21,7 @@ public record Access(Reason reason, @Nullable Acl acl) {
     return switch (reason) {
       case SUPER_USER -> "the principal is in super.users";
       case DENIED_BY_ACL -> "an ACL denies it: " + acl;
+      case NEEDS_CLUSTER_ALTER -> "reading this topic also needs ALTER on the cluster";
       case ALLOWED_BY_ACL -> "an ACL allows it: " + acl;
       case NO_ACL_FOUND -> "the resource has no ACL, and allow.everyone.if.no.acl.found is true";
       case NOT_ALLOWED -> "no ACL allows it";
@@ -31,6 +32,7 @@ public record Access(Reason reason, @Nullable Acl acl) {
   public enum Reason {
     SUPER_USER,
     DENIED_BY_ACL,
+    NEEDS_CLUSTER_ALTER,
     ALLOWED_BY_ACL,
     NO_ACL_FOUND,
     NOT_ALLOWED

@@ -22,6 +22,9 @@ public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
   public static final String SUPER_USERS_KEY = "super.users";
   public static final String ALLOW_EVERYONE_KEY = "allow.everyone.if.no.acl.found";
 
+  /// A standby's topic with records of all topics, and with the hashes of passwords.
+  public static final String STAGING_TOPIC = "_barnabas_standby";
+
   public AccessPolicy {
     superUsers = Collections.unmodifiableSortedSet(new TreeSet<>(superUsers));
   }
@@ -72,6 +75,12 @@ public record AccessPolicy(Set<String> superUsers, boolean allowsWithoutAcls) {
     Acl denial = denial(applying);
     if (denial != null) {
       return new Access(Reason.DENIED_BY_ACL, denial);
+    }
+    if (operation == Operation.READ
+        && resource.type() == ResourceType.TOPIC
+        && resource.name().equals(STAGING_TOPIC)
+        && !decide(acls, user, host, Operation.ALTER, Resource.CLUSTER).allowed()) {
+      return new Access(Reason.NEEDS_CLUSTER_ALTER, null);
     }
     if (!applying.isEmpty()) {
       return new Access(Reason.ALLOWED_BY_ACL, applying.getFirst());

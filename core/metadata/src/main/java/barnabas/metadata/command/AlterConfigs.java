@@ -242,6 +242,7 @@ public record AlterConfigs(List<Change> changes, boolean replaceAll, boolean val
     return Configs.isClusterState(key)
         || key.equals(StandbyState.SOURCE_TOPIC_ID)
         || key.equals(StandbyState.DIVERGENCE)
+        || key.equals(StandbyState.PENDING_PARTITIONS)
         || (resource.kind() == ConfigResource.Kind.TOPIC
             && (resource.name().equals(InternalTopic.SCHEMAS)
                 || InternalTopic.isOfService(resource.name())));

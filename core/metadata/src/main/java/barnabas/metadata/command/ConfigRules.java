@@ -113,6 +113,9 @@ final class ConfigRules {
 
   /// A topic of a standby's own would take a name that its source may need.
   private static Verdict standby(ClusterImage image, String topic, Map<String, String> set) {
+    if (set.get(StandbyState.PENDING_PARTITIONS) instanceof String list) {
+      return pending(image, topic, ConfigRange.elements(list));
+    }
     if (set.containsKey(StandbyState.SOURCE_TOPIC_ID) || set.containsKey(StandbyState.DIVERGENCE)) {
       return Features.check(image, Features.STANDBY_LEVEL, "A standby's topic");
     }
@@ -120,6 +123,21 @@ final class ConfigRules {
     return isOwn && image.topic(topic) == null && !StandbyState.of(image).isPrimary()
         ? Verdict.of(ErrorCode.POLICY_VIOLATION, "%s", StandbyState.refusal("new topics"))
         : Verdict.NONE;
+  }
+
+  /// A pending partition drops markers, so one that has been open must never become pending.
+  private static Verdict pending(ClusterImage image, String topic, List<String> indexes) {
+    String key = StandbyState.PENDING_PARTITIONS;
+    if (InternalTopic.named(topic) != null
+        || !indexes.stream().allMatch(each -> each.matches("[0-9]{1,9}"))) {
+      return Verdict.of(INVALID_CONFIG, "%s must list partitions of an ordinary topic.", key);
+    }
+    Set<Integer> before = StandbyState.pendingPartitions(image, topic);
+    return StandbyState.of(image).role() == StandbyState.Role.PROMOTING
+            || (!before.isEmpty()
+                && indexes.stream().map(Integer::valueOf).allMatch(before::contains))
+        ? Features.check(image, Features.PENDING_PARTITIONS_LEVEL, key)
+        : Verdict.of(INVALID_CONFIG, "Only a promotion adds partitions to %s.", key);
   }
 
   /// Release 0.2 does not know the schema registry's keys, and would not validate records.

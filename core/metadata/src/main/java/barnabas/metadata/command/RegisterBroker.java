@@ -135,7 +135,7 @@ public record RegisterBroker(
 
   /// A transaction coordinator must learn of a loss, or it would hand out producer epochs again.
   private Decision<Answer> registerAlone(Situation situation, Broker broker, Answer answer) {
-    List<Event> registration = List.of(ImageEvents.registration(broker, !cleanStart));
+    List<Event> registration = List.of(ImageEvents.registration(broker, true));
     Elections elections = null;
     for (List<PartitionId> damaged : List.of(shortened, lost)) {
       for (PartitionId id : damaged) {
@@ -272,7 +272,7 @@ public record RegisterBroker(
         elections.change(id, replicas -> replicas.doubtLog(brokerId));
       } else if (unsynced.contains(id.topicId())) {
         elections.change(id, replicas -> replicas.doubtTail(brokerId));
-      } else if (!cleanStart || !leadsAlone(partition)) {
+      } else {
         elections.change(id, replicas -> replicas.leave(brokerId));
       }
     }

@@ -33,7 +33,7 @@ import java.util.TreeSet;
 /// @param changedPartitions new ones, and those whose state or remote pointer changed
 /// @param changedConfigs resources whose configs changed, also by a new default of
 ///   `min.insync.replicas` or by a change of a topic's [ImplicitHolds]; deleted topics are not
-///   among them
+///   among them. A new mark, which may follow each other change, does not count
 /// @param changedBrokers those that were registered, fenced, unfenced or removed
 public record ClusterDelta(
     long index,
@@ -168,7 +168,7 @@ public record ClusterDelta(
         brokers.add(removed.brokerId());
       } else if (event instanceof ConfigSet set) {
         ConfigResource.Kind kind = ConfigResource.Kind.of(set.resourceType());
-        if (kind != null) {
+        if (kind != null && !set.key().equals(Configs.BACKUP_MARKS)) {
           configs.add(new ConfigResource(kind, set.resourceName()));
         }
       } else if (event instanceof BrokerStateSet set) {

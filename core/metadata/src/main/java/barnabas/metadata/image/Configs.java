@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param fixed this broker's static configuration, by key; keys that are not in the catalogue have
 ///   no effect
 public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, String> fixed) {
-  /// A key that backups set, and that is never shown.
+  /// The hidden config of all brokers with the marks of points and backups.
   public static final String BACKUP_MARKS = "backup.marks";
 
   /// The hidden config of all brokers with the time of the last backup.
@@ -316,6 +316,14 @@ public record Configs(ConfigCatalogue catalogue, int nodeId, SortedMap<String, S
   /// cluster, and stays when a client replaces all configs.
   public static boolean isClusterState(String key) {
     return isHiddenState(key) || key.startsWith(Predecessors.KEY);
+  }
+
+  /// Whether a broker's stored config applies to all brokers, and is known not to be a secret.
+  public boolean mayLeaveCluster(ConfigResource broker, String name, String value) {
+    return broker.equals(ConfigResource.ALL_BROKERS)
+        && catalogue.broker(name) instanceof ConfigKey key
+        && !key.sensitive()
+        && !catalogue.ignores(name, value);
   }
 
   private static boolean isHiddenState(String key) {

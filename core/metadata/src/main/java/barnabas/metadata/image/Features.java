@@ -149,6 +149,10 @@ public final class Features {
   /// From this level on, only leaders decide on [Holds], and queues hold their topics.
   public static final short LEADER_HOLDS_LEVEL = 8;
 
+  /// From this level on, a promotion may leave partitions pending. An earlier release would open
+  /// them to producers.
+  public static final short PENDING_PARTITIONS_LEVEL = 8;
+
   /// The highest level of [#BARNABAS_VERSION] that this release supports.
   public static final short HIGHEST_LEVEL = LEADER_HOLDS_LEVEL;
 

@@ -1,9 +1,13 @@
 package barnabas.metadata.image;
 
+import barnabas.metadata.acl.AccessPolicy;
+import barnabas.metadata.config.ConfigRange;
 import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.InternalTopic;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// A cluster's role beside another cluster (ADR 46). It is stored as a hidden config of all
 /// brokers, with one line for each component.
@@ -32,7 +36,7 @@ public record StandbyState(
   public static final String PENDING_PARTITIONS = "standby.pending.partitions";
 
   /// The topic with the points, and with what waits for a point.
-  public static final String STAGING_TOPIC = "_barnabas_standby";
+  public static final String STAGING_TOPIC = AccessPolicy.STAGING_TOPIC;
 
   /// The state of a cluster that has never had a standby or been one.
   public static final StandbyState NONE =
@@ -112,6 +116,12 @@ public record StandbyState(
     return parse(image.configs(ConfigResource.ALL_BROKERS).getOrDefault(KEY, ""));
   }
 
+  /// The indexes in a topic's [#PENDING_PARTITIONS].
+  public static SortedSet<Integer> pendingPartitions(ClusterImage image, String topic) {
+    String list = image.configs(ConfigResource.topic(topic)).getOrDefault(PENDING_PARTITIONS, "");
+    return new TreeSet<>(ConfigRange.elements(list).stream().map(Integer::valueOf).toList());
+  }
+
   /// The reverse of [#text]. Further lines of a later release are ignored.
   ///
   /// @throws IllegalArgumentException if the text is no state
@@ -154,10 +164,20 @@ public record StandbyState(
     return role == Role.PRIMARY;
   }
 
+  /// Whether it follows another cluster, or ever has.
+  public boolean hasBeenStandby() {
+    return !source.id.isEmpty() || !source.address.isEmpty();
+  }
+
   /// The state in which another command acts for the cluster.
   public StandbyState next(Role nextRole, String nextHolder, Source nextSource) {
     return new StandbyState(
         nextRole, epoch + 1, nextHolder, id.isEmpty() ? nextHolder : id, sinceMs, nextSource, "");
+  }
+
+  /// The state as a pending partition has it: the promotion has not ended there.
+  public StandbyState stillPromoting() {
+    return new StandbyState(Role.PROMOTING, epoch, holder, id, sinceMs, source, trouble);
   }
 
   public StandbyState withTrouble(String reason) {

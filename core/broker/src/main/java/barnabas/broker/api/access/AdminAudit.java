@@ -93,6 +93,13 @@ public final class AdminAudit {
     }
   }
 
+  /// Audits a response with credentials, of an API that is otherwise not audited.
+  public static void exportedCredentials(RequestContext context) {
+    if (isAudited(context)) {
+      write(context, "export the users' credentials", ErrorCode.NONE);
+    }
+  }
+
   private static boolean isAudited(RequestContext context) {
     return context.authorizer().enforcesAcls()
         || !context.session().principal().equals(Principal.ANONYMOUS);

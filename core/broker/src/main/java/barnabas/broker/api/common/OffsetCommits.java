@@ -1,9 +1,9 @@
 package barnabas.broker.api.common;
 
 import barnabas.broker.session.RequestContext;
+import barnabas.broker.shard.Shard;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
-import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetCommitRequest;
@@ -29,13 +29,13 @@ public final class OffsetCommits {
   /// @param answer receives the result of the whole request
   public static void commit(
       RequestContext context,
-      ClusterImage image,
+      Shard shard,
       OffsetCommitRequest request,
       boolean byId,
       BiConsumer<OffsetCommitRequest, Consumer<OffsetCommitResponse>> coordinator,
       Consumer<OffsetCommitResponse> answer) {
     List<Named> named =
-        request.topics().stream().map(topic -> named(context, image, topic, byId)).toList();
+        request.topics().stream().map(topic -> named(context, shard, topic, byId)).toList();
     List<OffsetCommitRequestTopic> known =
         named.stream().map(Named::there).filter(topic -> !topic.partitions().isEmpty()).toList();
     if (known.isEmpty()) {
@@ -46,8 +46,9 @@ public final class OffsetCommits {
   }
 
   private static Named named(
-      RequestContext context, ClusterImage image, OffsetCommitRequestTopic asked, boolean byId) {
-    Topic found = byId ? image.topic(asked.topicId()) : image.topic(asked.name());
+      RequestContext context, Shard shard, OffsetCommitRequestTopic asked, boolean byId) {
+    Topic found =
+        byId ? shard.promoted().withId(asked.topicId()) : shard.image().topic(asked.name());
     if (found == null && byId) {
       return new Named(asked, null, ErrorCode.UNKNOWN_TOPIC_ID);
     }

@@ -55,6 +55,10 @@ public final class PartitionCalls<A> {
 
   /// Adds a call to a partition; its result is an error if the partition does not exist.
   public void ask(@Nullable Topic topic, int index, BiConsumer<Partition, Consumer<A>> question) {
+    if (topic != null && asking.promoted().withholds(topic, index, context.clientId())) {
+      answers.add(elsewhere);
+      return;
+    }
     askOwner(
         topic,
         index,

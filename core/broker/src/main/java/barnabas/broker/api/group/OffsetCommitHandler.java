@@ -37,7 +37,7 @@ record OffsetCommitHandler(ApiContext apis, GroupCalls groups) implements Handle
     }
     OffsetCommits.commit(
         context,
-        apis.shard().image(),
+        apis.shard(),
         request,
         version >= FIRST_WITH_IDS,
         (asked, answer) ->

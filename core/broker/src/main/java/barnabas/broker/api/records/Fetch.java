@@ -127,6 +127,8 @@ final class Fetch {
         answered(slot, ReadAnswer.refused(unknown(key)));
       } else if (key.partition() < 0 || key.partition() >= topic.partitions().size()) {
         answered(slot, ReadAnswer.refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
+      } else if (shard.promoted().withholds(topic, key.partition(), context.clientId())) {
+        answered(slot, ReadAnswer.refused(ErrorCode.NOT_LEADER_OR_FOLLOWER));
       } else {
         Shard owner = shard.owner(topic.id(), key.partition());
         context.session().usesPartitionOn(owner.number());
@@ -140,8 +142,10 @@ final class Fetch {
     arrived();
   }
 
-  private static @Nullable Topic topic(ClusterImage image, FetchKey key) {
-    return key.topicId().isZero() ? image.topic(key.topic()) : image.topic(key.topicId());
+  private @Nullable Topic topic(ClusterImage image, FetchKey key) {
+    return key.topicId().isZero()
+        ? image.topic(key.topic())
+        : shard.promoted().withId(key.topicId());
   }
 
   /// Asked in each round, so that a session outlives no right. An unknown id has no name to ask

@@ -80,6 +80,7 @@ record ImportRecordsHandler(ApiContext apis) implements Handler {
     if (topic == null || !topic.id().equals(asked.topicId())) {
       return new Invalid(ImportAnswer.refused(ErrorCode.UNKNOWN_TOPIC_ID));
     } else if (apis.settings().standby().isPrimary()
+        && !apis.shard().promoted().isPending(topic.name(), asked.partition())
         && !TopicSettings.of(apis.configs(), apis.shard().image(), topic.name()).importing()) {
       return invalid(ErrorCode.INVALID_REQUEST, "the topic is not being imported");
     }

@@ -10,7 +10,6 @@ import barnabas.broker.shard.Shard;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.config.InternalTopic;
-import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Topic;
 import barnabas.record.RecordBatch;
 import barnabas.replica.model.AppendAnswer;
@@ -114,8 +113,9 @@ final class ProduceHandler implements Handler {
   }
 
   private @Nullable Topic topic(TopicProduceData topic, short version) {
-    ClusterImage image = shard.image();
-    return version >= TOPIC_IDS_SINCE ? image.topic(topic.topicId()) : image.topic(topic.name());
+    return version >= TOPIC_IDS_SINCE
+        ? shard.promoted().withId(topic.topicId())
+        : shard.image().topic(topic.name());
   }
 
   private @Nullable Verifier verifier(ProduceRequest request, short version) {
@@ -167,8 +167,7 @@ final class ProduceHandler implements Handler {
     return false;
   }
 
-  private static ErrorCode check(
-      @Nullable Topic topic, PartitionProduceData partition, short version) {
+  private ErrorCode check(@Nullable Topic topic, PartitionProduceData partition, short version) {
     if (topic == null) {
       return version >= TOPIC_IDS_SINCE
           ? ErrorCode.UNKNOWN_TOPIC_ID
@@ -179,6 +178,9 @@ final class ProduceHandler implements Handler {
     }
     if (partition.index() < 0 || partition.index() >= topic.partitions().size()) {
       return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    }
+    if (shard.promoted().isPending(topic.name(), partition.index())) {
+      return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
     return partition.records() == null ? ErrorCode.INVALID_RECORD : ErrorCode.NONE;
   }

@@ -77,6 +77,8 @@ final class ShareResults {
       return ErrorCode.UNKNOWN_TOPIC_ID;
     } else if (!context.allows(Operation.READ, Resource.topic(topic.name()))) {
       return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+    } else if (home.shard().promoted().isPending(topic.name(), id.index())) {
+      return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
     return id.index() >= 0 && id.index() < topic.partitions().size()
         ? ErrorCode.NONE

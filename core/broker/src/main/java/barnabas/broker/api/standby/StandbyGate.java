@@ -12,6 +12,8 @@ import barnabas.wire.ApiKey;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.IncrementalAlterConfigsRequest;
 import barnabas.wire.RequestMessage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Checks each request that changes something against the cluster's [StandbyState].
 ///
@@ -44,6 +46,10 @@ public final class StandbyGate {
       context.fail(
           ErrorCode.POLICY_VIOLATION,
           StandbyState.refusal("changes of the configs of topics and groups"));
+    } else if (epoch < 0 && state.hasBeenStandby() && changesPendingPartitions(context)) {
+      context.fail(
+          ErrorCode.POLICY_VIOLATION,
+          "Only the standby commands change %s.".formatted(StandbyState.PENDING_PARTITIONS));
     } else if (epoch < 0 && state.role() == StandbyState.Role.CLOSED && changesCopiedState(key)) {
       context.fail(ErrorCode.POLICY_VIOLATION, StandbyState.refusal("changes during a switch"));
     } else {
@@ -55,20 +61,41 @@ public final class StandbyGate {
   /// A promotion would keep such a change, and a shorter retention would then delete records.
   /// Reassignments need the throttles, which are not copied.
   private static boolean changesCopiedConfigs(RequestContext context) {
+    return switch (configChange(context)) {
+      case AlterConfigsRequest replacing ->
+          replacing.resources().stream().anyMatch(each -> isCopied(each.resourceType()));
+      case IncrementalAlterConfigsRequest request ->
+          request.resources().stream()
+              .filter(each -> isCopied(each.resourceType()))
+              .flatMap(each -> each.configs().stream())
+              .anyMatch(each -> !Configs.namesThrottledReplicas(each.name()));
+      case null, default -> false;
+    };
+  }
+
+  /// Another client would open a partition that lacks records of the last point.
+  private static boolean changesPendingPartitions(RequestContext context) {
+    Stream<String> keys =
+        switch (configChange(context)) {
+          case AlterConfigsRequest replacing ->
+              replacing.resources().stream()
+                  .flatMap(each -> each.configs().stream())
+                  .map(each -> each.name());
+          case IncrementalAlterConfigsRequest request ->
+              request.resources().stream()
+                  .flatMap(each -> each.configs().stream())
+                  .map(each -> each.name());
+          case null, default -> Stream.empty();
+        };
+    return keys.anyMatch(StandbyState.PENDING_PARTITIONS::equals);
+  }
+
+  /// The decoded request, if it changes configs.
+  private static @Nullable RequestMessage configChange(RequestContext context) {
     ApiKey key = context.key();
-    if (key != ApiKey.ALTER_CONFIGS && key != ApiKey.INCREMENTAL_ALTER_CONFIGS) {
-      return false;
-    }
-    RequestMessage request =
-        key.readLeadingRequest(requireNonNull(context.bodyAgain()), context.version());
-    if (request instanceof AlterConfigsRequest replacing) {
-      return replacing.resources().stream().anyMatch(each -> isCopied(each.resourceType()));
-    }
-    return ((IncrementalAlterConfigsRequest) request)
-        .resources().stream()
-            .filter(each -> isCopied(each.resourceType()))
-            .flatMap(each -> each.configs().stream())
-            .anyMatch(each -> !Configs.namesThrottledReplicas(each.name()));
+    return key == ApiKey.ALTER_CONFIGS || key == ApiKey.INCREMENTAL_ALTER_CONFIGS
+        ? key.readLeadingRequest(requireNonNull(context.bodyAgain()), context.version())
+        : null;
   }
 
   private static boolean isCopied(byte resourceType) {

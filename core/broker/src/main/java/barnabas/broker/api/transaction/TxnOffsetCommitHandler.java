@@ -68,7 +68,7 @@ final class TxnOffsetCommitHandler implements Handler {
     }
     OffsetCommits.commit(
         context,
-        apis.shard().image(),
+        apis.shard(),
         plain(request),
         version >= IDS_SINCE,
         (asked, answer) -> commit(context, request, asked, answer),
