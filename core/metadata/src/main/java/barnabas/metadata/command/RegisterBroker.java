@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The broker leaves the ISR and the leadership of every replicated partition, and stays eligible
 /// where it has lost nothing; see also [RegisterWithLogs]. It remains the leader of partitions
-/// without other replicas. After an unclean shutdown their leader epoch rises, so that clients do
-/// not confuse the previous process's unsynced records with the new ones. For a cluster's only
+/// without other replicas. Their leader epoch rises, so that clients and copiers do not confuse the
+/// previous process's records with new ones at the same offsets. For a cluster's only
 /// broker this is one event, whatever the number of partitions, since it must fit on a full disk.
 /// Internal topics with too few replicas get one on this broker.
 ///
