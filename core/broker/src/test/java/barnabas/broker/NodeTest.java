@@ -83,7 +83,7 @@ class NodeTest {
   }
 
   @Test
-  void aCleanRestartKeepsTheEpochAndAnUncleanOneRaisesIt() {
+  void aCleanRestartAndAnUncleanOneEachRaiseTheEpoch() {
     OneNode node = new OneNode(new SimWorld(1));
     node.createTopic("flights", 1);
 
@@ -93,8 +93,8 @@ class NodeTest {
     node.machine.kill();
     node.start();
 
-    assertThat(afterClean).isZero();
-    assertThat(leaderEpoch(node)).isEqualTo(1);
+    assertThat(afterClean).isEqualTo(1);
+    assertThat(leaderEpoch(node)).isEqualTo(2);
   }
 
   @Test

@@ -25,6 +25,7 @@ import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.AlterUserScramCredentialsRequest;
 import barnabas.wire.ApiKey;
+import barnabas.wire.CreateTopicsRequest;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.OffsetForLeaderEpochRequest;
 import barnabas.wire.OffsetForLeaderEpochRequest.OffsetForLeaderPartition;
@@ -113,6 +114,23 @@ class StandbyPointTest {
         .noneMatch(ScramCredentialSet.class::isInstance);
     assertThat(error(guarded.caller, PLAIN.withWithUsers(true)))
         .isEqualTo(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+  }
+
+  @Test
+  void onlyAResponseWithCredentialsIsAudited() {
+    var guarded = new GuardedNode();
+    var topic = CreateTopicsRequest.CreatableTopic.DEFAULT;
+    // As many entries as the audit log takes from a client, so that it counts the further ones.
+    guarded.call(
+        CreateTopicsRequest.DEFAULT.withTopics(
+            IntStream.range(0, 10_000).mapToObj(i -> topic.withName("t" + i)).toList()));
+
+    long hash = take(guarded.caller, PLAIN.withWithUsers(true)).settingsHash();
+    take(guarded.caller, PLAIN.withWithUsers(true).withSettingsHash(hash));
+    take(guarded.caller, PLAIN);
+    guarded.node.world.runFor(11_000);
+
+    assertThat(guarded.node.machine.meter().value("audit_lines_omitted")).isOne();
   }
 
   @Test

@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 /// The broker leaves the ISR and the leadership of every replicated partition, and stays eligible
 /// where it has lost nothing; see also [RegisterWithLogs]. It remains the leader of partitions
 /// without other replicas. Their leader epoch rises, so that clients and copiers do not confuse the
-/// previous process's records with new ones at the same offsets. For a cluster's only
-/// broker this is one event, whatever the number of partitions, since it must fit on a full disk.
-/// Internal topics with too few replicas get one on this broker.
+/// previous process's records with new ones at the same offsets. For a cluster's only broker this
+/// is one event, whatever the number of partitions, since it must fit on a full disk. Internal
+/// topics with too few replicas get one on this broker.
 ///
 /// @param directories the ids of the log directories that it has
 /// @param missed the log directories of earlier processes that are missing, together with their

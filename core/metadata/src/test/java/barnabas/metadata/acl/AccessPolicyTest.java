@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +41,23 @@ class AccessPolicyTest {
     assertThat(decide(CLOSED, READ, grant, denial).explanation())
         .isEqualTo("an ACL denies it: DENY User:* ALL on TOPIC:LITERAL:* from *");
     assertThat(decide(new AccessPolicy(Set.of(ALICE), false), READ, denial).allowed()).isTrue();
+  }
+
+  @Test
+  void readingAStandbysStagingTopicAlsoNeedsAlterOnTheCluster() {
+    Acl reads = acl(ALLOW, READ, "*");
+    var cluster = ResourcePattern.literal(ResourceType.CLUSTER, Resource.CLUSTER.name());
+    Acl alters = new Acl(cluster, ALICE, "*", Operation.ALTER, ALLOW);
+    Resource staging = Resource.topic(AccessPolicy.STAGING_TOPIC);
+
+    assertThat(
+            Stream.of(List.of(reads), List.of(alters), List.of(reads, alters))
+                .map(
+                    all ->
+                        CLOSED
+                            .decide(Acls.of(all), UserIdentity.decode(ALICE), HOST, READ, staging)
+                            .reason()))
+        .containsExactly(Reason.NEEDS_CLUSTER_ALTER, Reason.NOT_ALLOWED, Reason.ALLOWED_BY_ACL);
   }
 
   @Test
@@ -132,7 +150,7 @@ class AccessPolicyTest {
   void theIndexFindsWhatASearchThroughAllFindsWhileAclsComeAndGo() {
     List<Acl> all = new ArrayList<>();
     Acls acls = Acls.EMPTY;
-    Set<Reason> seen = EnumSet.of(Reason.SUPER_USER);
+    Set<Reason> seen = EnumSet.of(Reason.SUPER_USER, Reason.NEEDS_CLUSTER_ALTER);
     for (int step = 0; step < 10_000; step++) {
       Acl acl = random.nextInt(80) < all.size() ? all.get(random.nextInt(all.size())) : anyAcl();
       if (all.remove(acl)) {

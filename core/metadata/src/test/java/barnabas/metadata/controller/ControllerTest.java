@@ -132,7 +132,7 @@ class ControllerTest {
   }
 
   @Test
-  void anUncleanRestartRaisesTheLeaderEpochsAndACleanOneDoesNot() {
+  void anUncleanRestartAndACleanOneEachRaiseTheLeaderEpochs() {
     create(MetadataNode.topic("t", 1, 1));
 
     long first = answer(MetadataNode.broker(house.image(), 1, false)).brokerEpoch();
@@ -140,7 +140,7 @@ class ControllerTest {
     long second = answer(MetadataNode.broker(house.image(), 1, true)).brokerEpoch();
 
     assertThat(second).isGreaterThan(first);
-    assertThat(house.image().topic("t").partitions().get(0).leaderEpoch()).isEqualTo(1);
+    assertThat(house.image().topic("t").partitions().get(0).leaderEpoch()).isEqualTo(2);
   }
 
   /// Of a full disk a start gets some hundred KiB for good.
