@@ -81,15 +81,11 @@ final class ApiRights {
           List.of("DESCRIBE CLUSTER");
       case DESCRIBE_CLIENT_QUOTAS, LIST_CONFIG_RESOURCES -> List.of("DESCRIBE_CONFIGS CLUSTER");
       case ALTER_CLIENT_QUOTAS -> List.of("ALTER_CONFIGS CLUSTER");
-      case TAKE_STANDBY_POINT ->
-          version == 0
-              ? List.of("CLUSTER_ACTION CLUSTER")
-              : List.of("CLUSTER_ACTION CLUSTER", "DESCRIBE CLUSTER", "DESCRIBE_CONFIGS CLUSTER");
-      default -> needsOfNewerApis(key);
+      default -> needsOfNewerApis(key, version);
     };
   }
 
-  private static List<String> needsOfNewerApis(ApiKey key) {
+  private static List<String> needsOfNewerApis(ApiKey key, int version) {
     return switch (key) {
       case SHARE_GROUP_HEARTBEAT -> List.of("READ GROUP", "DESCRIBE TOPIC");
       case SHARE_GROUP_DESCRIBE, DESCRIBE_QUEUE -> List.of("DESCRIBE GROUP");
@@ -99,6 +95,10 @@ final class ApiRights {
       case PREPARE_BACKUP, ADOPT_TOPIC, TAKE_OVER_STORES, IMPORT_COMMITS ->
           List.of("CLUSTER_ACTION CLUSTER");
       case EXPORT_CREDENTIALS, IMPORT_CREDENTIALS, ALTER_STANDBY -> List.of("ALTER CLUSTER");
+      case TAKE_STANDBY_POINT ->
+          version == 0
+              ? List.of("CLUSTER_ACTION CLUSTER")
+              : List.of("CLUSTER_ACTION CLUSTER", "DESCRIBE CLUSTER", "DESCRIBE_CONFIGS CLUSTER");
       case DESCRIBE_STANDBY -> List.of("DESCRIBE CLUSTER");
       case DESCRIBE_SHARE_GROUP_OFFSETS -> List.of("DESCRIBE GROUP", "DESCRIBE TOPIC");
       case DELETE_SHARE_GROUP_OFFSETS -> List.of("DELETE GROUP", "READ TOPIC");
