@@ -117,13 +117,13 @@ public final class Producer {
       delivery.failed(ErrorCode.INVALID_REQUEST, "the producer is closed");
       return true;
     }
-    if (bytes > settings.requestBytesMax() || bytes > settings.bufferBytes()) {
+    if (bytes > settings.recordBytesMax()) {
       delivery.failed(
           ErrorCode.MESSAGE_TOO_LARGE,
-          "the record exceeds max.request.size or buffer.memory: it has " + bytes + " bytes");
+          "the record exceeds max.request.size, buffer.memory or max.record.size: it has " + bytes + " bytes");
       return true;
     }
-    if (heldBytes + bytes > settings.bufferBytes()) {
+    if (!hasRoomFor(bytes)) {
       refusedBytes = bytes;
       drainSoon();
       return false;
@@ -140,6 +140,10 @@ public final class Producer {
       unrouted.add(entry);
     }
     return true;
+  }
+
+  private boolean hasRoomFor(long bytes) {
+    return heldBytes == 0 || heldBytes + bytes <= settings.bufferBytes();
   }
 
   /// Calls `waiter` once, when buffer memory is available again.
@@ -427,7 +431,7 @@ public final class Producer {
   }
 
   private void notifyWaiters() {
-    if (heldBytes + refusedBytes <= settings.bufferBytes()) {
+    if (hasRoomFor(refusedBytes)) {
       run(spaceWaiters);
     }
     if (!flushes.isEmpty()) {

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// @param lingerMs `linger.ms`
 /// @param bufferBytes `buffer.memory`
 /// @param requestBytesMax `max.request.size`
+/// @param recordBytesMax `max.record.size`, which Kafka does not have; by default the smaller of
+///   the last two. A record above those is buffered or sent alone
 /// @param inFlightMax `max.in.flight.requests.per.connection`
 /// @param compression `compression.type` and that codec's level
 /// @param deliveryTimeoutMs `delivery.timeout.ms`
@@ -30,6 +32,7 @@ public record ProducerSettings(
     long lingerMs,
     long bufferBytes,
     int requestBytesMax,
+    int recordBytesMax,
     int inFlightMax,
     CompressionChoice compression,
     long deliveryTimeoutMs,
@@ -72,13 +75,16 @@ public record ProducerSettings(
       throw new InvalidSetting(
           "enable.idempotence", ": needs acks=all and at most 5 requests in flight");
     }
+    long bufferBytes = map.number("buffer.memory", 32L << 20, 0, Long.MAX_VALUE);
+    int requestBytesMax = map.number("max.request.size", 1 << 20, 0);
     return new ProducerSettings(
         ClientSettings.of(map),
         acks,
         map.number("batch.size", 16_384, 0),
         map.number("linger.ms", 5, 0),
-        map.number("buffer.memory", 32L << 20, 0, Long.MAX_VALUE),
-        map.number("max.request.size", 1 << 20, 0),
+        bufferBytes,
+        requestBytesMax,
+        map.number("max.record.size", (int) Math.min(bufferBytes, requestBytesMax), 0),
         inFlightMax,
         compression(map),
         map.number("delivery.timeout.ms", 120_000, 1),

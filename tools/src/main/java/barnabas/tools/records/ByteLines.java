@@ -80,7 +80,7 @@ final class ByteLines implements AutoCloseable {
   void check(long bytes) {
     if (bytes > lineBytesMax) {
       throw new ToolFailure(
-          "is longer than %d bytes, more than a record may have (-X max.request.size)"
+          "is longer than %d bytes, too much for this heap; BARNABAS_OPTS=-Xmx4g gives a larger one"
               .formatted(lineBytesMax));
     }
   }

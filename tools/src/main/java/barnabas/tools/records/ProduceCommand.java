@@ -13,6 +13,7 @@ import barnabas.client.ProducerSettings;
 import barnabas.record.Compression;
 import barnabas.record.DueTime;
 import barnabas.record.Header;
+import barnabas.sockets.ProcessHeap;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
@@ -55,15 +56,18 @@ import picocli.CommandLine.Parameters;
       "  echo '{\"key\":\"17\",\"value\":{\"state\":\"done\"}}' | ./barnabas produce jobs --json",
       "  ./barnabas produce orders --value-schema order.avsc --file orders.jsonl",
       "  ./barnabas produce orders --json --key-field id --value-subject orders-value < orders.jsonl",
-      "  ./barnabas produce invoices --file invoices.txt --transactional-id import",
-      "  ./barnabas consume jobs --json | ./barnabas produce jobs-copy --json"
+      "  ./barnabas produce invoices --file invoices.txt --transactional-id import"
     })
 public final class ProduceCommand implements Callable<Integer> {
 
   @Mixin TransactionOptions transaction = new TransactionOptions();
 
-  /// An escaped record in JSON takes up to six times its bytes.
-  private static final long LINE_PER_REQUEST = 8;
+  /// A broker closes the connection at a request above 100 MiB, unless it is set to take more.
+  private static final int PLAIN_RECORD_BYTES_MAX = (100 << 20) - (64 << 10);
+
+  /// The topic decides how large a record may be, as far as the heap allows. Parsing a line of JSON
+  /// takes several copies of it.
+  private static final int LINE_BYTES_MAX = Math.clamp(ProcessHeap.BYTES / 12, 8 << 20, 1 << 30);
 
   /// Up to this size, a file is read twice, so that only its keys are looked up.
   private static final long SMALL_FILE_BYTES = 1 << 20;
@@ -191,28 +195,23 @@ public final class ProduceCommand implements Callable<Integer> {
       own.put("transactional.id", transaction.id);
     }
     ProducerSettings settings =
-        connecting.settings(own, ProducerSettings::of, ProducerSettings::unknownKeys);
+        connecting.settings(own, ProduceCommand::withLargeRecords, ProducerSettings::unknownKeys);
     boolean isTransactional = settings.transactional() != null;
     boolean isTyped = file == null && terminal.screens().in();
     transaction.check(isTransactional, !isTyped && !InputLines.isFile(terminal, file));
-    long lineBytesMax = LINE_PER_REQUEST * settings.requestBytesMax();
     long acknowledged;
     boolean text = json || csv || schemas.hasValueSchema();
-    try (InputLines lines = InputLines.of(terminal, file, text, lineBytesMax);
+    try (InputLines lines = InputLines.of(terminal, file, text, LINE_BYTES_MAX);
         ToolLoop loop = connecting.loop();
         var target =
             new TargetTopic(
-                connecting,
-                topic,
-                byHash,
-                allowsExpired,
-                () -> keysOfSmallFile(usual, lineBytesMax))) {
+                connecting, topic, byHash, allowsExpired, () -> keysOfSmallFile(usual))) {
       boolean isNew = MissingTopics.isAbsent(connecting.reach(loop, List.of(topic)), topic);
       String suggestion =
           isNew ? MissingTopics.suggestion(connecting.topicsToSuggest(loop), topic) : "";
       LineReader reader = schemas.areGiven() ? encoding(format) : format;
       if (format instanceof CsvInput && file != null && Files.isRegularFile(file)) {
-        scan(usual, lineBytesMax);
+        scan(usual);
       }
       if (isTyped) {
         terminal.message("produce: each line is a record; Ctrl-D ends");
@@ -236,11 +235,22 @@ public final class ProduceCommand implements Callable<Integer> {
     return 0;
   }
 
+  /// A `max.request.size` that the user has given still limits a record.
+  private static ProducerSettings withLargeRecords(Map<String, String> settings) {
+    if (!settings.containsKey("max.request.size")) {
+      boolean isCompressed = !settings.getOrDefault("compression.type", "none").equals("none");
+      settings.putIfAbsent(
+          "max.record.size",
+          Integer.toString(isCompressed ? Integer.MAX_VALUE : PLAIN_RECORD_BYTES_MAX));
+    }
+    return ProducerSettings.of(settings);
+  }
+
   /// Reads the file once without writing, since a late row may show that the first were misread.
   /// Any other fault stops the writing at its own line.
-  private void scan(ProducerRecord usual, long lineBytesMax) throws IOException {
+  private void scan(ProducerRecord usual) throws IOException {
     LineReader trial = format();
-    try (InputLines lines = InputLines.of(terminal, file, true, lineBytesMax)) {
+    try (InputLines lines = InputLines.of(terminal, file, true, LINE_BYTES_MAX)) {
       while (!lines.next(trial, usual).isEmpty()) {}
     } catch (ToolFailure fault) {
       if (trial.invalidatesEarlierLines()) {
@@ -249,7 +259,7 @@ public final class ProduceCommand implements Callable<Integer> {
     }
   }
 
-  private Set<ByteBuffer> keysOfSmallFile(ProducerRecord usual, long lineBytesMax) {
+  private Set<ByteBuffer> keysOfSmallFile(ProducerRecord usual) {
     Set<ByteBuffer> keys = new HashSet<>();
     if (file == null
         || !Files.isRegularFile(file)
@@ -258,7 +268,7 @@ public final class ProduceCommand implements Callable<Integer> {
       return keys;
     }
     LineReader trial = format();
-    try (InputLines lines = InputLines.of(terminal, file, json || csv, lineBytesMax)) {
+    try (InputLines lines = InputLines.of(terminal, file, json || csv, LINE_BYTES_MAX)) {
       for (var chunk = lines.next(trial, usual);
           !chunk.isEmpty();
           chunk = lines.next(trial, usual)) {

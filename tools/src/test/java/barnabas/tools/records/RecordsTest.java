@@ -64,6 +64,28 @@ class RecordsTest {
     assertThat(ran.code()).isOne();
   }
 
+  /// The last size exceeds the producer's buffer, and fits the topic only when it is compressed.
+  @ParameterizedTest
+  @CsvSource({"2000000, none", "9000000, none", "34000000, zstd"})
+  void aRecordThatTheTopicAcceptsIsProduced(int bytes, String codec, @TempDir Path own)
+      throws IOException {
+    String topic = "accepts-" + bytes;
+    List<String> values = List.of("before", "x".repeat(bytes), "after");
+    Path file =
+        Files.write(
+            own.resolve("in"),
+            values.stream().map("{\"key\":null,\"value\":\"%s\"}"::formatted).toList());
+    broker
+        .run("topics", "create", topic, "--partitions=1", "--config=max.message.bytes=10000000")
+        .done();
+
+    broker
+        .run("produce", topic, "--json", "--as-record", "--file", file.toString(), "-z", codec)
+        .done();
+
+    assertThat(broker.run("consume", topic).done().equals(values)).isTrue();
+  }
+
   @Test
   void linesGoInAndComeOutInOrder() {
     CommandResult ran = broker.input(numbers(1, 5000), "produce", "plain", "-p", "0");
