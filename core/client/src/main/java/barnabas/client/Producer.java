@@ -2,8 +2,10 @@ package barnabas.client;
 
 import barnabas.client.ProduceCall.BatchResult;
 import barnabas.record.BatchBuilder;
+import barnabas.record.RecordBatch;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ProduceResponse;
+import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import barnabas.world.Network;
 import barnabas.world.Randomness;
@@ -111,6 +113,21 @@ public final class Producer {
     return true;
   }
 
+  /// Sends a batch that the caller has built, in the open transaction. The batch is never split,
+  /// and `delivery` gets its first offset. The caller bounds the memory of such batches.
+  public void send(TopicPartition partition, RecordBatch batch, Delivery delivery) {
+    Invariant.check(batch.isTransactional(), "a caller's batch must be transactional", partition);
+    if (transactions().refusal() instanceof Transactions.Problem refusal) {
+      delivery.failed(refusal.code(), refusal.message());
+      return;
+    }
+    drainSoon();
+    cluster.want(partition.topic());
+    var whole = new ProducerBatch(partition, turnNanos, round, settings);
+    whole.adopt(batch, transactions().watching(delivery));
+    partitions.computeIfAbsent(partition, ProducerPartition::new).add(whole);
+  }
+
   private boolean take(ProducerRecord record, Delivery delivery) {
     int bytes = BatchBuilder.recordBytesMax(record.key(), record.value(), record.headers());
     if (closing) {
@@ -120,7 +137,9 @@ public final class Producer {
     if (bytes > settings.recordBytesMax()) {
       delivery.failed(
           ErrorCode.MESSAGE_TOO_LARGE,
-          "the record exceeds max.request.size, buffer.memory or max.record.size: it has " + bytes + " bytes");
+          "the record exceeds max.request.size, buffer.memory or max.record.size: it has "
+              + bytes
+              + " bytes");
       return true;
     }
     if (!hasRoomFor(bytes)) {
@@ -388,7 +407,7 @@ public final class Producer {
       partition.settle(batch);
     } else if ((outcome.code() == ErrorCode.MESSAGE_TOO_LARGE
             || outcome.code() == ErrorCode.RECORD_LIST_TOO_LARGE)
-        && batch.count() > 1) {
+        && batch.canSplit()) {
       partition.takeBack(batch, batch.halves(settings));
     } else if (Retrying.isRetriable(outcome.code()) || (gap && mendable)) {
       retry(partition, batch, outcome, gap);

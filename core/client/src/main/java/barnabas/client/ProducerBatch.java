@@ -62,6 +62,12 @@ final class ProducerBatch {
     return builder.sizeInBytes() - before;
   }
 
+  /// Takes a finished batch in place of records, with one callback for all of them.
+  void adopt(RecordBatch batch, Delivery delivery) {
+    built = batch;
+    deliveries.add(delivery);
+  }
+
   /// Whether a record of this size still fits into a batch of `batchBytes`.
   boolean takes(int bytes, int batchBytes) {
     return built == null && builder.sizeInBytes() + bytes <= batchBytes;
@@ -94,7 +100,11 @@ final class ProducerBatch {
   }
 
   int count() {
-    return deliveries.size();
+    return built == null ? deliveries.size() : built.recordCount();
+  }
+
+  boolean canSplit() {
+    return deliveries.size() > 1;
   }
 
   /// The producer's round of flushes in which its first record was taken.

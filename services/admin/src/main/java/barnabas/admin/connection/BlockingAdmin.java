@@ -11,6 +11,7 @@ import barnabas.client.ConfigAdmin.Resource;
 import barnabas.client.Connector;
 import barnabas.client.GroupAdmin;
 import barnabas.client.NodeAdmin;
+import barnabas.client.ProducerSettings;
 import barnabas.client.Reply;
 import barnabas.client.Topology;
 import barnabas.wire.CreateTopicsResponse.CreatableTopicResult;
@@ -30,6 +31,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,7 @@ public final class BlockingAdmin implements AutoCloseable {
   private static final long UNREACHABLE_NANOS = 1_000_000_000L;
 
   private final ToolLoop loop;
+  private final ClientSettings settings;
   private final Admin admin;
   private final boolean patient;
   private volatile boolean dryRun;
@@ -53,6 +56,7 @@ public final class BlockingAdmin implements AutoCloseable {
   public BlockingAdmin(ToolLoop loop, ClientSettings settings, boolean patient) {
     this.patient = patient;
     this.loop = loop;
+    this.settings = settings;
     this.admin =
         loop.await(promise -> promise.complete(new Admin(loop.loop(), loop.connector(), settings)));
   }
@@ -69,6 +73,11 @@ public final class BlockingAdmin implements AutoCloseable {
   /// The loop of its client, whose clocks any thread may read.
   public Loop loop() {
     return loop.loop();
+  }
+
+  /// A transactional producer on the same loop, whose settings are made from this client's.
+  public TransactionSender sender(Function<ClientSettings, ProducerSettings> ofProducer) {
+    return new TransactionSender(loop, ofProducer.apply(settings), _ -> {});
   }
 
   public boolean isPatient() {
