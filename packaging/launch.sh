@@ -377,7 +377,7 @@ launch() {
   fi
   flags+=("${common_flags[@]}" "${quick_start_flags[@]}" "$zstd_flag")
   # Tools are quicker without the optimizing compiler, unless they may move records over TLS, or hash them.
-  if [[ $1 =~ ^(import|backup|restore|bench)$ ]]; then
+  if [[ $1 =~ ^(import|backup|restore|bench)$ || "$1 ${2:-}" = 'topics copy' ]]; then
     flags+=("${compiler_flags[@]}")
     # These hold several large batches, and may run alone in a small container.
     if [[ ${BARNABAS_OPTS:-} != *-Xm[xn]* && ${BARNABAS_OPTS:-} != *MaxRAM* ]]; then

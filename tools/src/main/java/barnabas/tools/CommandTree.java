@@ -62,6 +62,7 @@ import barnabas.tools.tables.RewriteTableCommand;
 import barnabas.tools.tables.TablesCommand;
 import barnabas.tools.tables.VerifyTableCommand;
 import barnabas.tools.transfer.FinishCommand;
+import barnabas.tools.transfer.TopicCopyCommand;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,6 +140,7 @@ final class CommandTree {
       case "topics" ->
           List.of(
               new TopicsCommand(terminal),
+              new TopicCopyCommand(terminal),
               new TrimCommand(terminal),
               new ProducersCommand(terminal));
       case "groups" -> List.of(new GroupsCommand(terminal), new ResetCommand(terminal));

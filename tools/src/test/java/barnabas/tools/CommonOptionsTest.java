@@ -55,6 +55,7 @@ class CommonOptionsTest {
             "topics alter t --partitions 5 --config retention.ms=1h",
             "topics delete t",
             "topics trim t --to-latest",
+            "topics copy t u",
             "configs set --topic t retention.ms=1h",
             "configs delete --topic t retention.ms",
             "groups delete g",

@@ -35,16 +35,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Lists, creates, describes, changes and deletes topics.
+/// Lists, creates, describes, changes, copies and deletes topics.
 @Command(
     name = "topics",
     addMethodSubcommands = false,
-    description = "Lists, creates, describes, changes and deletes topics.",
+    description = "Lists, creates, describes, changes, copies and deletes topics.",
     footer = {
       "  ./barnabas topics list",
       "  ./barnabas topics create flights --partitions 4 --config retention.ms=-1",
       "  ./barnabas topics describe flights",
       "  ./barnabas topics alter flights --partitions 8 --config retention.ms=86400000",
+      "  ./barnabas topics copy flights flights-v2 --partitions 2",
       "  ./barnabas topics delete flights"
     })
 public record TopicsCommand(Terminal terminal) {

@@ -171,6 +171,7 @@ final class Packages {
           "barnabas.copy.log",
           "barnabas.copy.state",
           "barnabas.copy.imports",
+          "barnabas.copy.topic",
           "barnabas.copy.backup",
           "barnabas.copy.rebuild",
           "barnabas.copy.standby",

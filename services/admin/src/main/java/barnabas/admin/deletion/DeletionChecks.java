@@ -145,7 +145,7 @@ public final class DeletionChecks {
       owner =
           name.startsWith(SqlNames.CATALOG)
               ? "SQL"
-              : name.startsWith("_") ? "Iceberg tables or a standby" : "Connect";
+              : name.startsWith("_") ? "Iceberg tables, a standby or copies of topics" : "Connect";
     } else {
       return List.of();
     }

@@ -2,13 +2,16 @@ package barnabas.copy.cluster;
 
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
+import barnabas.admin.connection.TransactionSender;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.offsets.Eviction;
 import barnabas.admin.records.PartitionCursor;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
+import barnabas.client.ClientSettings;
 import barnabas.client.ClusterAdmin;
 import barnabas.client.CopyAdmin;
+import barnabas.client.ProducerSettings;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
@@ -305,6 +308,16 @@ public final class Endpoint implements AutoCloseable {
           var limits = new CopyAdmin.Limits(readCommitted, waitMs, ofLeader / connections, turn);
           new CopyAdmin(one).fetch(positions, limits, connections, reply);
         });
+  }
+
+  public SortedMap<TopicPartition, CopyAdmin.Fetched> fetch(
+      Map<TopicPartition, CopyAdmin.Position> positions, CopyAdmin.Limits limits) {
+    return measured((one, reply) -> new CopyAdmin(one).fetch(positions, limits, reply));
+  }
+
+  /// A transactional producer with this cluster's client settings.
+  public TransactionSender sender(Function<ClientSettings, ProducerSettings> settings) {
+    return admin.sender(settings);
   }
 
   /// @return the partitions' end offsets, which are committed

@@ -1,0 +1,142 @@
+package barnabas.copy.topic;
+
+import barnabas.admin.text.Times;
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Names;
+import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.topic.CopyRequest.Waiver;
+import barnabas.record.Record;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
+
+/// The topic that is copied, and the offsets between which a run reads it.
+record CopySource(Endpoint cluster, TopicDefinition topic, CopyRequest request) {
+  private static final int SAMPLE_OFFSETS = 200;
+  private static final int TRANSACTION_WAIT_MS = 10_000;
+  private static final int POLL_MS = 100;
+
+  SourceReader reader(CopyRange range, boolean merges, List<Long> starts, List<Long> ends) {
+    return new SourceReader(cluster, topic, range, merges, starts, ends);
+  }
+
+  /// The hash that the producers use now, judged by the newest records.
+  Optional<Placement> placement() {
+    List<Long> ends = stableOffsets();
+    List<Long> starts = startOffsets();
+    List<Long> from = each(index -> Math.max(starts.get(index), ends.get(index) - SAMPLE_OFFSETS));
+    return Placement.of(reader(CopyRange.ALL, false, from, ends).entries(), ends.size());
+  }
+
+  List<Long> startOffsets() {
+    return List.copyOf(cluster.startOffsets(topic.partitions()).values());
+  }
+
+  /// Where the first run begins.
+  List<Long> firstOffsets(CopyRange range) {
+    List<Long> starts = startOffsets();
+    List<Long> ends = stableOffsets();
+    long since = range.since().value();
+    if (range.partitions().stream().anyMatch(index -> index < 0 || index >= starts.size())) {
+      throw new ToolFailure(
+          "%s has only the partitions 0 to %d".formatted(topic.name(), starts.size() - 1));
+    }
+    long end = Collections.max(cluster.endOffsets(topic.partitions()).values());
+    if ((!range.since().isTime() && since > end)
+        || (!range.until().isTime()
+            && range.until().value() > end
+            && !range.until().equals(CopyRange.ALL.until())
+            && Times.isTime(range.until().value()))) {
+      throw new CopyFailure(Cause.COPY_BEYOND_END, "the range goes beyond the end offset " + end);
+    } else if (!range.since().isTime()) {
+      return each(index -> Math.max(starts.get(index), since));
+    }
+    Map<TopicPartition, Long> times = new TreeMap<>();
+    topic.partitions().forEach(partition -> times.put(partition, since));
+    SortedMap<TopicPartition, Long> found =
+        cluster.ask((one, reply) -> one.listOffsets(times, reply));
+    List<Long> nearby = List.copyOf(found.values());
+    return each(
+        index ->
+            nearby.get(index) < 0
+                ? ends.get(index)
+                : firstSince(since, index, nearby.get(index), ends.get(index)));
+  }
+
+  /// Where this run ends. A transaction that is open now gets some time to end.
+  List<Long> endOffsets(CopyRange range) {
+    List<Long> present = List.copyOf(cluster.endOffsets(topic.partitions()).values());
+    List<Long> ends = each(index -> range.end(index, present.get(index)));
+    for (int waitedMs = 0; ; waitedMs += POLL_MS) {
+      List<Long> stable = stableOffsets();
+      List<TopicPartition> open =
+          topic.partitions().stream()
+              .filter(each -> stable.get(each.partition()) < ends.get(each.partition()))
+              .toList();
+      if (open.isEmpty() || request.waives(Waiver.OPEN_TRANSACTIONS)) {
+        return each(index -> Math.min(stable.get(index), ends.get(index)));
+      } else if (waitedMs >= TRANSACTION_WAIT_MS) {
+        throw new CopyFailure(
+            Cause.COPY_OPEN_TRANSACTION,
+            "an open transaction holds back records of " + Names.list(open));
+      }
+      cluster.pause(POLL_MS);
+    }
+  }
+
+  /// Where a run continues after an earlier one.
+  List<Long> resumedOffsets(CopyProgress progress, List<Long> ends) {
+    List<Long> starts = startOffsets();
+    Map<TopicPartition, Long> present = cluster.endOffsets(topic.partitions());
+    Map<TopicPartition, Long> purged =
+        topic.hasPolicy("compact") ? cluster.purgedOffsets(topic.partitions()) : Map.of();
+    for (TopicPartition partition : topic.partitions()) {
+      int index = partition.partition();
+      long position = progress.positions().get(index);
+      boolean hasBegun = position > progress.starts().get(index);
+      if (hasBegun && position > present.getOrDefault(partition, 0L)) {
+        throw new CopyFailure(Cause.COPY_CHANGED, partition + " has lost records that were copied");
+      }
+      // Without its tombstone, a key that was copied would stay in the target.
+      long lostOffset =
+          Math.max(starts.get(index), hasBegun ? purged.getOrDefault(partition, 0L) : 0);
+      if (position < Math.min(lostOffset, ends.get(index)) && !request.waives(Waiver.GAPS)) {
+        throw new CopyFailure(
+            Cause.COPY_GAP,
+            "%s has deleted records or tombstones from offset %d on, which are not copied yet"
+                .formatted(partition, position));
+      }
+    }
+    return each(index -> Math.max(progress.positions().get(index), starts.get(index)));
+  }
+
+  List<Long> each(IntToLongFunction offset) {
+    return IntStream.range(0, topic.partitionCount()).mapToLong(offset).boxed().toList();
+  }
+
+  private List<Long> stableOffsets() {
+    return List.copyOf(cluster.stableOffsets(topic.partitions()).values());
+  }
+
+  /// A broker's search by time also finds transaction markers, which older records may follow.
+  private long firstSince(long timeMs, int partition, long from, long end) {
+    SourceReader reader =
+        reader(CopyRange.ALL, false, each(_ -> from), each(index -> index == partition ? end : 0));
+    return reader
+        .entries()
+        .map(SourceReader.Entry::record)
+        .filter(record -> record.timestampMs() >= timeMs)
+        .mapToLong(Record::offset)
+        .findFirst()
+        .orElse(end);
+  }
+}
