@@ -136,6 +136,34 @@ class TopicCopyTest extends OneBroker {
   }
 
   @Test
+  void aGroupSkipsNothingIfTheTargetHasCompactedItsNextRecord(@TempDir Path own) throws Exception {
+    try (var quick =
+        new Broker(
+            own,
+            Map.of(
+                "log.cleaner.backoff.ms",
+                "20",
+                "offsets.topic.num.partitions",
+                "1",
+                "group.initial.rebalance.delay.ms",
+                "0"))) {
+      String[] copy =
+          "topics copy t u --partitions 1 --config cleanup.policy=compact --config segment.ms=1 --config min.cleanable.dirty.ratio=0"
+              .split(" ");
+      quick.input("k:replaced\na:unread\nk:last\n", "produce t -K : -p 0".split(" ")).done();
+      do {
+        quick.input("other:1\n", "produce t -K : -p 1".split(" ")).done();
+        quick.run(copy).done();
+      } while (quick.run("consume", "u").done().contains("replaced"));
+      quick.run("groups reset g --topic t --to-earliest --execute".split(" ")).done();
+
+      quick.run(copy).done();
+
+      assertThat(quick.run("consume", "u", "--group", "g").done()).startsWith("unread", "last");
+    }
+  }
+
+  @Test
   void aTargetThatWouldDeleteOrChangeRecordsIsNotCreated() {
     run("topics create old --partitions 2 --config retention.ms=-1 --config retention.bytes=1000000000")
         .done();
