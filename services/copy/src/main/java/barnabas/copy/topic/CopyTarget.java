@@ -12,6 +12,8 @@ import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.state.TargetTopics;
+import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigKey;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.CreateTopicsResponse.CreatableTopicResult;
 import barnabas.wire.ErrorCode;
@@ -75,7 +77,12 @@ final class CopyTarget {
     new TreeMap<>(request.configs())
         .forEach(
             (key, value) -> {
-              if (!topic.config(key).equals(value)) {
+              // A broker describes 0 as 0.0, for example.
+              String described =
+                  ConfigCatalogue.load().topic(key) instanceof ConfigKey known
+                      ? known.normalized(value)
+                      : value;
+              if (!topic.config(key).equals(value) && !topic.config(key).equals(described)) {
                 throw new CopyFailure(
                     Cause.COPY_OTHER_TARGET,
                     "%s exists without %s=%s".formatted(topic.name(), key, value));
