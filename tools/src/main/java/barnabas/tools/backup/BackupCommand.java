@@ -2,7 +2,6 @@ package barnabas.tools.backup;
 
 import barnabas.admin.deletion.ServiceReaders;
 import barnabas.admin.text.Counts;
-import barnabas.admin.text.Progress;
 import barnabas.admin.text.Sizes;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
@@ -86,11 +85,8 @@ public final class BackupCommand implements Callable<Integer> {
     var report = new TerminalReport(terminal, "backup");
     try (Endpoint cluster = Endpoints.patient(connecting, report::note);
         Repository repository = place.open(true)) {
-      var run = new BackupRun(cluster, repository, report);
-      Manifest manifest;
-      try (Progress progress = terminal.progress()) {
-        manifest = run.run(selection.value(), full, progress);
-      }
+      var run = new BackupRun(cluster, repository, selection.value(), report);
+      Manifest manifest = run.run(full);
       terminal.result(
           "backup %s: %s with %s, of which %s are new"
               .formatted(
@@ -232,7 +228,9 @@ public final class BackupCommand implements Callable<Integer> {
       if (execute && !allowsUnfinished) {
         maintenance.requireNoRunningBackup(System.currentTimeMillis());
       }
-      maintenance.prune(keep == null ? 1 : keep, beforeMs, asOneHistory, force, execute);
+      String deleted =
+          maintenance.prune(keep == null ? 1 : keep, beforeMs, asOneHistory, force, execute);
+      terminal.println((execute ? "deleted " : "--execute would delete ") + deleted);
     }
   }
 }

@@ -4,8 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.TopicPartition;
-import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.standby.Promotion;
 import barnabas.copy.standby.PromotionPlan;
 import barnabas.copy.standby.Site;
 import barnabas.metadata.image.StandbyState;
@@ -15,14 +14,9 @@ import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.transfer.CopyOptions;
 import barnabas.tools.transfer.Endpoints;
-import barnabas.wire.DescribeProducersResponse;
-import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
-import java.util.List;
+import barnabas.tools.transfer.Remedies;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -65,9 +59,7 @@ final class DrillCommand implements Callable<Integer> {
       if (check(
           "all partitions accept appends", () -> site.checkBesideCopier(Site::requireWritable))) {
         check("the last point is whole and recent", () -> requirePoint(site, ageMsMax));
-        check(
-            "this user may promote",
-            () -> site.checkBesideCopier(DrillCommand::requirePermissions));
+        check("this user may promote", () -> site.checkBesideCopier(Promotion::requirePermissions));
       }
       check("the copier's last report has no trouble", () -> require(state.trouble()));
       check(
@@ -84,7 +76,7 @@ final class DrillCommand implements Callable<Integer> {
       return true;
     } catch (ToolFailure failure) {
       hasFailed = true;
-      String reason = String.valueOf(failure.getMessage());
+      String reason = Remedies.explain(failure);
       terminal.result(
           "FAILED  " + what + ": " + LauncherName.in(reason),
           Map.of("check", what, "ok", false, "reason", reason));
@@ -100,33 +92,11 @@ final class DrillCommand implements Callable<Integer> {
 
   private void requirePoint(Site site, long ageMsMax) {
     PromotionPlan plan = PromotionPlan.of(site);
-    require(String.join("; ", plan.obstacles(kept.value(), false)));
+    plan.require(kept.value(), false);
     long nowMs = site.endpoint().wallMs();
     PromoteCommand.describe(plan, nowMs, terminal);
     if (nowMs - requireNonNull(plan.point()).timeMs() > ageMsMax) {
       throw new ToolFailure("it is older than " + maxAge + "; see the copier's log");
-    }
-  }
-
-  /// Sends the promotion's requests in forms that change nothing.
-  private static void requirePermissions(Site site) {
-    StandbyState state = site.state();
-    site.store(state.next(Role.PROMOTING, site.holder(), state.source()), true);
-    SortedMap<String, TopicDefinition> topics = site.topics();
-    site.endpoint()
-        .<SortedMap<TopicPartition, List<DescribeProducersResponse.ProducerState>>>ask(
-            (one, reply) ->
-                one.describeProducers(TopicDefinition.partitionsOf(topics.values()), reply));
-    Map<String, SortedMap<String, @Nullable String>> unchanged = new TreeMap<>();
-    topics.keySet().forEach(name -> unchanged.put(name, new TreeMap<>()));
-    if (!unchanged.isEmpty()) {
-      site.endpoint()
-          .<AlterConfigsResourceResponse>ask(
-              (one, reply) -> one.validating().configs().alterTopics(unchanged, reply));
-    }
-    // Empty appends in the copier's epoch change nothing, and fence nobody.
-    try (var same = site.join(state)) {
-      same.fence(topics.values());
     }
   }
 }

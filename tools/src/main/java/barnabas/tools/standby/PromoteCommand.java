@@ -2,8 +2,6 @@ package barnabas.tools.standby;
 
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.Durations;
-import barnabas.admin.text.ToolFailure;
-import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.standby.Promotion;
 import barnabas.copy.standby.PromotionPlan;
@@ -16,12 +14,8 @@ import barnabas.tools.output.Terminal;
 import barnabas.tools.transfer.CopyOptions;
 import barnabas.tools.transfer.Endpoints;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,15 +32,6 @@ import picocli.CommandLine.Option;
       "  ./barnabas standby promote -b west:9092 --execute"
     })
 final class PromoteCommand implements Callable<Integer> {
-
-  /// A copier that has stored a point this recently can still reach the primary.
-  private static final long ALIVE_MS = 5_000;
-
-  /// A point's time is that of its round's start, so only a far older point shows a lasting
-  /// silence.
-  private static final long SILENT_MS = 60_000;
-
-  private static final long POLL_MS = 250;
 
   private final Terminal terminal;
 
@@ -71,16 +56,16 @@ final class PromoteCommand implements Callable<Integer> {
     try (Site site = Endpoints.site(connecting, terminal)) {
       StandbyState state = site.state();
       if (state.isPrimary() && !state.source().id().isEmpty()) {
-        if (execute) {
-          new Promotion(site, kept.value(), force).run();
-        }
         terminal.result("this cluster is the primary already", Map.of("role", "primary"));
+        if (execute) {
+          printPending(new Promotion(site, kept.value(), force, false).run());
+        }
         return 0;
       }
       PromotionPlan plan = PromotionPlan.of(site);
       plan.require(kept.value(), force);
       if (execute && !force) {
-        plan = awaitSilence(site, plan);
+        plan = plan.afterSilence(site);
       }
       if (PromotionPlan.isStandby(state)) {
         describe(plan, site.endpoint().wallMs(), terminal);
@@ -88,7 +73,7 @@ final class PromoteCommand implements Callable<Integer> {
         terminal.println(
             "if a rejoin has closed this cluster, it may have deleted topics and not copied them again");
       }
-      if (isFresh(site, plan)) {
+      if (plan.isFresh(site.endpoint().wallMs())) {
         terminal.message(
             "standby: the primary answered the copier seconds ago; if it still runs, './barnabas standby switch' would lose nothing");
       }
@@ -96,11 +81,13 @@ final class PromoteCommand implements Callable<Integer> {
         terminal.println("nothing was changed; add --execute to promote it");
         return 0;
       }
-      long aborted = new Promotion(site, kept.value(), force).run(plan.state());
+      Promotion.Outcome outcome = new Promotion(site, kept.value(), force, false).run(plan.state());
+      long aborted = outcome.partitionsWithAborts();
       terminal.result(
           "this cluster is the primary; open transactions were aborted in "
               + Counts.partitions(aborted),
           Map.of("role", "primary", "partitionsWithAborts", aborted));
+      printPending(outcome);
       terminal.println(
           LauncherName.in(
               "restart the clients with its address, and keep them from the old primary; './barnabas standby rejoin' makes that a standby"));
@@ -108,41 +95,13 @@ final class PromoteCommand implements Callable<Integer> {
     }
   }
 
-  private static PromotionPlan awaitSilence(Site site, PromotionPlan plan) {
-    Endpoint standby = site.endpoint();
-    if (standby.wallMs() - pointTimeMs(plan) >= SILENT_MS) {
-      return plan;
+  private void printPending(Promotion.Outcome outcome) {
+    if (!outcome.pending().isEmpty()) {
+      terminal.result(
+          "these partitions lack a leader or replicas, and refuse clients until their brokers run and the copier or this command has finished them: "
+              + Names.list(outcome.pending()),
+          Map.of("pendingPartitions", outcome.pending().stream().map(String::valueOf).toList()));
     }
-    awaitSilence(() -> pointTimeMs(PromotionPlan.of(site)), standby::monotonicMs, standby::pause);
-    return PromotionPlan.of(site);
-  }
-
-  /// Waits until no point has arrived for [#ALIVE_MS]. A point that was under way when the primary
-  /// failed may still be stored, so only a second new point shows that the primary runs.
-  static void awaitSilence(LongSupplier pointTimeMs, LongSupplier nowMs, LongConsumer pause) {
-    Set<Long> times = new HashSet<>();
-    long arrivedMs = 0;
-    while (true) {
-      if (times.add(pointTimeMs.getAsLong())) {
-        arrivedMs = nowMs.getAsLong();
-      }
-      if (times.size() > 2) {
-        throw new ToolFailure(
-            "the primary still answers the copier, and would go on accepting records; './barnabas standby switch' loses nothing, and --force promotes anyway");
-      } else if (nowMs.getAsLong() - arrivedMs >= ALIVE_MS) {
-        return;
-      }
-      pause.accept(POLL_MS);
-    }
-  }
-
-  private static long pointTimeMs(PromotionPlan plan) {
-    return plan.point() instanceof StagedPoint point ? point.timeMs() : 0;
-  }
-
-  private static boolean isFresh(Site site, PromotionPlan plan) {
-    return plan.point() instanceof StagedPoint point
-        && site.endpoint().wallMs() - point.timeMs() < ALIVE_MS;
   }
 
   /// Prints what may be lost.

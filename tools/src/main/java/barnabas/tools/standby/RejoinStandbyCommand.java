@@ -11,6 +11,7 @@ import barnabas.process.text.LauncherName;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.transfer.Endpoints;
+import barnabas.tools.transfer.Remedies;
 import barnabas.tools.transfer.TerminalReport;
 import java.nio.file.Path;
 import java.util.List;
@@ -84,7 +85,7 @@ final class RejoinStandbyCommand implements Callable<Integer> {
       } catch (ToolFailure failure) {
         throw new ToolFailure(
             failure.code(),
-            failure.getMessage()
+            Remedies.explain(failure)
                 + "; this cluster may refuse producers until you run the command again");
       }
       terminal.println(
@@ -110,10 +111,18 @@ final class RejoinStandbyCommand implements Callable<Integer> {
     String file = new UnsentFiles(folder).fileOf(divergence).toString();
     String saved =
         unsent == 0
-            ? "it has no unsent records"
+            ? (divergence.deletedOffsets() > 0
+                ? "it has no unsent records left"
+                : "it has no unsent records")
             : "%s %s in %s"
                 .formatted(
                     Counts.of(unsent, "unsent record"), execute ? "saved" : "would be saved", file);
+    if (divergence.deletedOffsets() > 0) {
+      terminal.result(
+          "lost: this cluster has deleted %s of %s that the primary never got, by retention or on request"
+              .formatted(Counts.of(divergence.deletedOffsets(), "offset"), topic),
+          Map.of("topic", topic, "lostOffsets", divergence.deletedOffsets()));
+    }
     if (!divergence.isRelated()) {
       terminal.result(
           "the primary has deleted %s, or never had it, so it %s deleted here; %s. Load the file only if the topic was not deleted on purpose"

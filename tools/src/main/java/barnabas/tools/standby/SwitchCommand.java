@@ -10,6 +10,7 @@ import barnabas.tools.output.ShutdownHook;
 import barnabas.tools.output.Terminal;
 import barnabas.tools.transfer.CopyOptions;
 import barnabas.tools.transfer.Endpoints;
+import barnabas.tools.transfer.Remedies;
 import barnabas.tools.transfer.TerminalReport;
 import java.util.List;
 import java.util.Map;
@@ -132,7 +133,7 @@ final class SwitchCommand implements Callable<Integer> {
     } catch (ToolFailure failure) {
       throw cancel
           ? failure
-          : new ToolFailure(failure.code(), failure.getMessage() + "; " + advice);
+          : new ToolFailure(failure.code(), Remedies.explain(failure) + "; " + advice);
     }
   }
 }

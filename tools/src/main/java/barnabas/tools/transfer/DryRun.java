@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.AclAdmin;
 import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
 import barnabas.client.UserAdmin;
@@ -14,13 +13,14 @@ import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.imports.ImportContext;
 import barnabas.copy.imports.ImportPlan;
-import barnabas.copy.state.ClusterSettings;
 import barnabas.copy.state.DefaultAccess;
 import barnabas.copy.state.GroupOffsets;
+import barnabas.copy.state.Settings;
+import barnabas.copy.state.SettingsAdmin;
 import barnabas.metadata.config.InternalTopic;
+import barnabas.metadata.schema.AclSet;
 import barnabas.tools.output.Table;
 import barnabas.tools.output.Terminal;
-import barnabas.wire.CreateAclsRequest.AclCreation;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ record DryRun(ImportContext context, ImportPlan plan, Terminal terminal) {
     List<TopicPartition> partitions = TopicDefinition.partitionsOf(plan.sources().values());
     Map<TopicPartition, Long> starts = context.source().startOffsets(partitions);
     Map<TopicPartition, Long> ends = context.source().endOffsets(partitions);
-    int brokers = context.target().describe().brokers().size();
+    int brokers = context.target().brokerCount();
     var table = new Table("TOPIC", "PARTITIONS", "REPLICAS", "OFFSETS", "HERE");
     for (TopicDefinition topic : plan.sources().values()) {
       var _ = context.topics().initialConfigs(topic);
@@ -81,12 +81,12 @@ record DryRun(ImportContext context, ImportPlan plan, Terminal terminal) {
 
   private void printSettings() {
     Report report = context.report();
-    ClusterSettings settings =
-        ClusterSettings.of(context.source(), line -> report.note("not copied: " + line));
+    Settings settings =
+        new SettingsAdmin(context.source()).read(line -> report.note("not copied: " + line));
     terminal.println("also " + settings.summary());
-    if (!settings.acls().isEmpty()) {
+    if (!settings.of(AclSet.class).isEmpty()) {
       try {
-        context.target().<List<AclCreation>>ask((one, reply) -> new AclAdmin(one).list(reply));
+        var _ = new SettingsAdmin(context.target()).acls();
       } catch (ToolFailure refused) {
         report.note("not copied: ACLs; " + refused.getMessage());
       }

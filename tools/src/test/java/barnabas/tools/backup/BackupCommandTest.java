@@ -11,7 +11,6 @@ import barnabas.application.Cluster;
 import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
 import barnabas.client.UserAdmin;
-import barnabas.copy.backup.Manifest;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.tools.Broker;
 import barnabas.tools.CommandResult;
@@ -358,13 +357,13 @@ class BackupCommandTest extends TwoClusters {
     }
   }
 
-  private static List<Manifest.Credential> credentials(Broker broker) {
+  private static List<ExportCredentialsResponse.ExportedCredential> credentials(Broker broker) {
     var options = new ConnectionOptions();
     options.bootstrap = broker.address;
     try (Endpoint endpoint = Endpoints.patient(options, _ -> {})) {
       ExportCredentialsResponse all =
           endpoint.ask((one, reply) -> new UserAdmin(one).export(reply));
-      return all.credentials().stream().map(Manifest.Credential::of).toList();
+      return all.credentials();
     }
   }
 }

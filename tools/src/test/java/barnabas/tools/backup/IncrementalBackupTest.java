@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.client.ConfigAdmin;
 import barnabas.client.ProducerRecord;
-import barnabas.copy.backup.CompactionPause;
 import barnabas.tools.CommandResult;
 import barnabas.wire.DescribeConfigsResponse;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,11 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
@@ -193,7 +188,7 @@ class IncrementalBackupTest extends BackupFixture {
         .forEach(
             partition ->
                 ((ObjectNode) partition).remove(List.of("lastCrc", "purgedOffset", "epochStarts")));
-    ((ObjectNode) manifest).remove("mark");
+    ((ObjectNode) manifest).remove("pointMark");
     json.writeValue(new GZIPOutputStream(Files.newOutputStream(file)), manifest);
 
     CommandResult next = backup("");
@@ -204,36 +199,18 @@ class IncrementalBackupTest extends BackupFixture {
   }
 
   @Test
-  void topicsThatAreDeletedOrRecreatedMeanwhileAreLeftOutAtOnce() throws Exception {
-    source.produce("deleted", "a:1");
+  void anOpenTransactionDoesNotDelayABackupAndCountsInTheNext() {
+    source.produce("t", "a:1");
     try (var client = source.client();
         var producer = client.producer(Map.of("transactional.id", "open"))) {
       producer.initTransactions().join();
       producer.begin().join();
-      producer.send("t", "a", "1").join();
-      producer.send("recreated", "a", "1").join();
-      var backup = new FutureTask<>(() -> backup(""));
-      Thread thread = Thread.ofPlatform().daemon().start(backup);
-      source.await(
-          "the backup's wait for the transaction",
-          () ->
-              Stream.of(thread.getStackTrace())
-                  .anyMatch(frame -> frame.getMethodName().equals("awaitMarkers")));
+      producer.send("t", "b", "1").join();
+      assertRestored("a:1");
 
-      source.run("topics delete deleted recreated").done();
-      source.run("topics create recreated").done();
       producer.commit().join();
-
-      CommandResult result = backup.get(60, TimeUnit.SECONDS);
-      assertThat(result.done().getFirst()).contains(": 1 topic");
-      assertThat(result.err()).contains("deleted was deleted", "recreated was deleted");
-    }
-  }
-
-  @Test
-  void aBrokerThatIsFencedMeanwhileIsNotAskedForItsTime() {
-    try (var pause = new CompactionPause(source.endpoint())) {
-      assertThat(pause.clocks(Set.of(1, 2))).hasSize(1);
+      target.run("topics delete t").done();
+      assertRestored("a:1", "b:1");
     }
   }
 
@@ -262,7 +239,7 @@ class IncrementalBackupTest extends BackupFixture {
     Path file = place().resolve("backups").toFile().listFiles()[0].toPath();
     var json = new ObjectMapper();
     var manifest = (ObjectNode) json.readTree(new GZIPInputStream(Files.newInputStream(file)));
-    manifest.remove("mark");
+    manifest.remove("pointMark");
     json.writeValue(new GZIPOutputStream(Files.newOutputStream(file)), manifest);
   }
 

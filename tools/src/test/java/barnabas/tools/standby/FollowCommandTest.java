@@ -229,7 +229,7 @@ class FollowCommandTest extends StandbyFixture {
     copyTo(west);
     east.rollBack();
 
-    assertThat(standby(west, "follow --once").err()).contains("lacks later", "standby rejoin");
+    assertThat(standby(west, "follow --once").err()).contains("older files", "standby rejoin");
 
     assertThat(west.records("later")).containsExactly("a:only here");
     Path used = Files.createDirectory(folder.resolve("used"));
@@ -268,8 +268,7 @@ class FollowCommandTest extends StandbyFixture {
     var copier =
         CompletableFuture.supplyAsync(() -> standby(west, "follow"), Thread.ofVirtual()::start);
     west.await(
-        "the divergence",
-        () -> west.run("configs describe --topic orders").out().contains("has no partition 1"));
+        "the divergence", () -> west.run("standby status").out().contains("has no partition 1"));
 
     standby(west, "rejoin --execute --save " + folder).done();
 

@@ -17,9 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -55,11 +55,11 @@ class RoleChangeTest extends StandbyFixture {
     copyTo(west);
     east.run("topics delete gone").done();
     var site = new Site(west.endpoint(), _ -> west.endpoint(), "", null);
-    Supplier<Collection<TopicDefinition>> topicsDuringACopy =
+    Supplier<SortedMap<String, TopicDefinition>> topicsDuringACopy =
         () -> {
-          Collection<TopicDefinition> first = site.topics().values();
+          var first = site.topics();
           copyTo(west);
-          return isListedFirst ? first : site.topics().values();
+          return isListedFirst ? first : site.topics();
         };
 
     LastPoint last =

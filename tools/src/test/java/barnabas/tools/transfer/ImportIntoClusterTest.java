@@ -49,7 +49,9 @@ class ImportIntoClusterTest {
       assertThat(current).isPositive();
       assertThat(Stream.of(1, 2, 3))
           .map(offset -> new TreeMap<>(Map.of(PARTITION, CommittedOffset.of(offset))))
-          .flatMap(each -> new GroupOffsets("readers", false, each).withEpochsOf(target).values())
+          .flatMap(
+              each ->
+                  new GroupOffsets("readers", false, each).withEpochsOf(target).offsets().values())
           .map(CommittedOffset::leaderEpoch)
           .containsExactly(0, 0, current);
     } finally {

@@ -23,7 +23,7 @@ final class StandbyTarget implements Target {
     return List.of(
         StandbyState.NONE.next(StandbyState.Role.STANDBY, "a", source).text().getBytes(UTF_8),
         encode(StagedBatches.DEFAULT.withBatches(UTF_8.encode("batches"))),
-        encode(new StagedGroup("g", true, List.of(StagedGroup.StagedOffset.DEFAULT))),
+        encode(new StagedGroup("g", true, List.of(StagedGroup.StagedOffset.DEFAULT), List.of())),
         encode(StagedPoint.DEFAULT.withTopics(List.of(topic)).withIncarnations(List.of(1L))));
   }
 

@@ -106,7 +106,12 @@ public record StandbyState(
   /// @param address its brokers, as the operator has named them
   /// @param selection the options that select the topics; empty for all
   /// @param options the copier's other options
-  public record Source(String id, String address, String selection, String options) {}
+  /// @param mark names the history of its metadata when the first copy began; may be empty
+  public record Source(String id, String address, String selection, String options, String mark) {
+    public Source(String id, String address, String selection, String options) {
+      this(id, address, selection, options, "");
+    }
+  }
 
   public StandbyState {
     trouble = trouble.substring(0, Math.min(trouble.length(), TROUBLE_CHARS_MAX));
@@ -139,7 +144,8 @@ public record StandbyState(
         lines[2],
         lines[3],
         Long.parseLong(lines[4]),
-        new Source(lines[5], lines[6], lines[7], lines[8]),
+        new Source(
+            lines[5], lines[6], lines[7], lines[8], lines.length > LINES ? lines[LINES] : ""),
         lines[9]);
   }
 
@@ -155,7 +161,8 @@ public record StandbyState(
             source.address,
             source.selection,
             source.options,
-            trouble);
+            trouble,
+            source.mark);
     return String.join(
         "\n", lines.stream().map(each -> each.toString().replace('\n', ' ')).toList());
   }

@@ -33,6 +33,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Blocking wrapper around the admin client. Its methods may be called by several threads.
@@ -149,12 +150,12 @@ public final class BlockingAdmin implements AutoCloseable {
     return loop.await(promise -> question.accept(admin, completing(promise, "")));
   }
 
-  /// The same with a warning.
+  /// The same with a warning. The result waits for the response.
   ///
   /// @param slow called after `slowMs` without a response, with the connection's error if any
-  public <R> R probe(
+  public <R> Supplier<R> begin(
       BiConsumer<Admin, Reply<R>> question, long slowMs, Consumer<@Nullable String> slow) {
-    return loop.await(
+    return loop.begin(
         promise -> {
           var timer = loop.loop().after(slowMs, () -> slow.accept(admin.cluster().trouble()));
           var _ = promise.whenComplete((_, _) -> timer.cancel());

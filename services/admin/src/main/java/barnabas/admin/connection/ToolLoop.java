@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// The event loop of a command's clients, with a way for the main thread to wait for their results.
 public final class ToolLoop implements AutoCloseable {
@@ -70,8 +71,18 @@ public final class ToolLoop implements AutoCloseable {
   ///
   /// @throws ToolFailure if the promise failed with one
   public <T> T await(Consumer<CompletableFuture<T>> task) {
+    return resultOf(tasks.ask(task));
+  }
+
+  /// The same, but the wait is left to the result.
+  public <T> Supplier<T> begin(Consumer<CompletableFuture<T>> task) {
+    CompletableFuture<T> promise = tasks.ask(task);
+    return () -> resultOf(promise);
+  }
+
+  private static <T> T resultOf(CompletableFuture<T> promise) {
     try {
-      return tasks.ask(task).get();
+      return promise.get();
     } catch (ExecutionException e) {
       if (e.getCause() instanceof ToolFailure failure) {
         throw failure;

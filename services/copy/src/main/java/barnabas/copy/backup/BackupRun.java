@@ -6,55 +6,85 @@ import barnabas.admin.text.Progress;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.CopyAdmin;
+import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
-import barnabas.client.UserAdmin;
+import barnabas.client.Topology;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
-import barnabas.copy.cluster.LiveTopics;
+import barnabas.copy.cluster.Interruption;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.cluster.TopicSelection;
 import barnabas.copy.cluster.WorkQueue;
-import barnabas.copy.state.ClusterSettings;
+import barnabas.copy.log.Comparison;
+import barnabas.copy.log.Histories;
+import barnabas.copy.log.LogCopy;
+import barnabas.copy.log.LogView;
+import barnabas.copy.log.PartitionFollower;
+import barnabas.copy.log.RecordComparison;
+import barnabas.copy.state.GroupReplay;
+import barnabas.copy.state.Point;
+import barnabas.copy.state.Points;
+import barnabas.copy.state.SchemaCopy;
+import barnabas.copy.state.Settings;
 import barnabas.metadata.config.InternalTopic;
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.schema.ScramCredentialSet;
 import barnabas.wire.DescribeConfigsResponse;
-import barnabas.wire.ExportCredentialsResponse;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.PrepareBackupResponse;
-import java.util.ArrayList;
-import java.util.Comparator;
+import barnabas.wire.TakeStandbyPointResponse.PointPartition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Makes one backup. It reads only the records that the last backup lacks. Owned by the command's
-/// thread.
+/// Makes one backup: copies the cluster up to a [Point], and reads only the records that the last
+/// backup lacks. Owned by the command's thread.
+///
+/// If the cluster removes something that the point needs, a further round copies up to a newer
+/// point.
 public final class BackupRun {
-  private static final long CHECKPOINT_NANOS = 30_000_000_000L;
+  private static final Logger LOG = LoggerFactory.getLogger(BackupRun.class);
+  private static final long CHECKPOINT_MS = 30_000;
+  private static final long RETRY_MS = 200;
+  private static final long STALLED_MS_MAX = 120_000;
+  private static final int PAUSE_MS = 30_000;
+  private static final long RENEWAL_MS = 2_000;
 
   private final Endpoint cluster;
   private final Repository repository;
+  private final TopicSelection selection;
   private final Report report;
-  private final ClusterMark marks;
+  private final Points points;
   private final Succession succession;
   private final LongAdder readBytes = new LongAdder();
-  private final LongAdder compactedLeft = new LongAdder();
-  private final Map<TopicPartition, Manifest.StoredPartition> stored = new ConcurrentHashMap<>();
-
-  private long checkpointNanos = System.nanoTime();
-  private @Nullable Manifest progress;
+  private final Map<PartitionId, PartitionBackup> partitions = new HashMap<>();
+  private String mark = "";
+  private String packPrefix = "";
+  private long checkpointMs;
+  private long renewalMs = Long.MIN_VALUE;
   private List<String> leftOut = List.of();
 
-  public BackupRun(Endpoint cluster, Repository repository, Report report) {
+  public BackupRun(
+      Endpoint cluster, Repository repository, TopicSelection selection, Report report) {
     this.cluster = cluster;
     this.repository = repository;
+    this.selection = selection;
     this.report = report;
-    this.marks = new ClusterMark(cluster);
-    this.succession = new Succession(cluster, repository, marks, report);
+    this.points = new Points(cluster, true);
+    this.succession = new Succession(cluster, repository, points, report);
+    this.checkpointMs = cluster.monotonicMs() + CHECKPOINT_MS;
   }
 
   public long readBytes() {
@@ -67,185 +97,272 @@ public final class BackupRun {
   }
 
   /// @param isFull whether to read all records again
-  public Manifest run(TopicSelection selection, boolean isFull, Progress display) {
+  public Manifest run(boolean isFull) {
+    Predicate<String> wanted = wantedTopics();
     Succession.Start start = succession.begin(selection, isFull);
-    Manifest base = start.base();
-    try (var pause = new CompactionPause(cluster)) {
-      BackupPoint point = BackupPoint.take(cluster, selection, pause, report);
-      leftOut = point.importing();
-      Manifest empty = settings(point, selection, start);
-      boolean lacksMark = !start.isVerified();
-      var queue = new WorkQueue<>(plan(point, base, lacksMark));
-      queue.run(
-          () -> work(queue, point.topics(), empty.id()),
-          () -> {
-            display.report(readBytes() >> 20, "MiB read", -1);
-            if (compactedLeft.sum() == 0) {
-              pause.end();
-            }
-            if (System.nanoTime() - checkpointNanos > CHECKPOINT_NANOS) {
-              checkpointNanos = System.nanoTime();
-              Manifest next = withRecords(empty, point);
-              repository.putUnfinished(next);
-              marks.replace(progress, next);
-              progress = next;
-            }
-          });
-      pause.end();
-      if (lacksMark && base != null) {
-        report.note(
-            "all records were read again, since "
-                + (start.beginsHistory()
-                    ? "the last backup is damaged"
-                    : "release 0.3 made or served the last backup"));
-      }
-      Manifest manifest = complete(empty, point);
-      Stream.of(progress, base, start.newest())
-          .distinct()
-          .forEach(old -> marks.replace(old, manifest));
-      marks.end(manifest);
-      // A backup of single topics must not hide that the others are overdue.
-      if (!selection.namesTopics() && leftOut.isEmpty()) {
-        cluster.<PrepareBackupResponse>ask((one, reply) -> new CopyAdmin(one).finishBackup(reply));
-      }
-      if (start.beginsHistory()) {
-        report.note(
-            "this backup begins a new history, so 'prune' counts the earlier backups apart");
-      }
-      return manifest;
-    }
-  }
-
-  private Manifest complete(Manifest empty, BackupPoint point) {
-    stored.forEach(
-        (partition, records) -> {
-          if (SqlTopics.hasCheckpoints(partition.topic())
-              && records.startOffset() > point.starts().getOrDefault(partition, Long.MAX_VALUE)) {
-            throw new ToolFailure(
-                partition + ": a checkpoint was deleted before it was read; run the backup again");
-          }
-        });
-    Manifest manifest = withRecords(empty, point);
+    Manifest manifest = copyUntilWhole(start, wanted);
+    // A node may have been started on older files while its records were read.
+    requireSameHistory(points.peek(mark));
     if (!manifest.isWithin(repository.packs())) {
-      throw new ToolFailure(
-          "files of earlier backups are missing or cut short; --full reads everything again");
+      throw new CopyFailure(
+          Cause.DAMAGED_BASE, "files of earlier backups are missing or cut short");
     }
     succession.requireNoRival();
     repository.put(manifest, report::note);
+    // A backup of single topics must not hide that the others are overdue.
+    if (!selection.namesTopics() && leftOut.isEmpty()) {
+      cluster.<PrepareBackupResponse>ask((one, reply) -> new CopyAdmin(one).finishBackup(reply));
+    }
+    if (!start.isVerified() && start.base() != null) {
+      report.note(
+          "all records were read again, since "
+              + (start.beginsHistory()
+                  ? "the last backup is damaged"
+                  : "release 0.3 made the last backup, or the cluster has restarted too often to remember it"));
+    }
+    if (start.beginsHistory()) {
+      report.note("this backup begins a new history, so pruning counts the earlier backups apart");
+    }
     return manifest;
   }
 
-  /// Compacted topics come first, so that the pause of compaction is short.
-  private List<PartitionBackup> plan(
-      BackupPoint point, @Nullable Manifest base, boolean lacksMark) {
-    Map<String, List<Manifest.StoredPartition>> byTopicId = new HashMap<>();
-    if (base != null) {
-      base.topics().forEach(each -> byTopicId.put(each.definition().id(), each.partitions()));
-    }
-    List<PartitionBackup> all = new ArrayList<>();
-    for (TopicDefinition topic : point.topics().all()) {
-      List<Manifest.StoredPartition> before = byTopicId.getOrDefault(topic.id(), List.of());
-      for (int index = topic.partitionCount(); index < before.size(); index++) {
-        if (!before.get(index).pieces().isEmpty()) {
-          throw PartitionBackup.lostRecords(new TopicPartition(topic.name(), index));
+  private Predicate<String> wantedTopics() {
+    Topology topology = cluster.describe();
+    Predicate<String> selected =
+        name ->
+            InternalTopic.named(name) == null
+                ? selection.has(name) && !SqlTopics.isLeftOut(name)
+                : name.equals(GroupReplay.TOPIC);
+    cluster.requireVisible("this user", selected);
+    selection.requireFound(topology.topics().keySet(), "the cluster");
+    DescribeConfigsResponse.DescribeConfigsResult configs =
+        cluster.ask(
+            (one, reply) -> one.configs().describe(ConfigAdmin.Resource.allBrokers(), reply));
+    configs.configs().stream()
+        .filter(each -> each.value() == null)
+        .forEach(each -> report.note("not copied: the secret config " + each.name()));
+    boolean addsSchemas =
+        !selection.has(InternalTopic.SCHEMAS)
+            && selection.needs(InternalTopic.SCHEMAS)
+            && topology.topic(InternalTopic.SCHEMAS) != null
+            && SchemaCopy.isReadable(cluster, topology, report);
+    return addsSchemas ? selected.or(InternalTopic.SCHEMAS::equals) : selected;
+  }
+
+  private Manifest copyUntilWhole(Succession.Start start, Predicate<String> wanted) {
+    long progressMs = cluster.monotonicMs();
+    try (Progress display = report.progress()) {
+      while (true) {
+        long before = readBytes();
+        try {
+          return round(start, wanted, display);
+        } catch (Interruption obstacle) {
+          progressMs = readBytes() > before ? cluster.monotonicMs() : progressMs;
+          if (cluster.monotonicMs() - progressMs > STALLED_MS_MAX) {
+            throw obstacle;
+          }
+          cluster.pause(readBytes() > before ? 1 : RETRY_MS);
         }
       }
-      if (lacksMark) {
-        before = before.stream().map(Manifest.StoredPartition::unverified).toList();
-      }
-      for (TopicPartition partition : topic.partitions()) {
-        int index = partition.partition();
-        var backup =
-            new PartitionBackup(
-                topic,
-                partition,
-                point,
-                index < before.size() ? before.get(index) : Manifest.StoredPartition.EMPTY);
-        stored.put(partition, backup.stored());
-        compactedLeft.add(needsPause(topic) ? 1 : 0);
-        all.add(backup);
+    }
+  }
+
+  private Manifest round(Succession.Start start, Predicate<String> wanted, Progress display) {
+    pauseCompaction();
+    Point point = points.take(mark);
+    requireSameHistory(point);
+    SortedMap<String, TopicDefinition> topics = new TreeMap<>(point.metadata().topics());
+    topics.keySet().removeIf(wanted.negate());
+    // An import has copied its partitions unevenly, so some of their transactions are not whole.
+    leftOut = TopicDefinition.importing(topics.values());
+    leftOut.forEach(topics::remove);
+    Map<TopicPartition, PartitionBackup> all = aim(topics, point.goals(topics::containsKey), start);
+    packPrefix = packPrefix.isEmpty() ? repository.nextId(point.timeMs()) : packPrefix;
+    String clusterId = String.valueOf(cluster.describe().clusterId());
+    Supplier<Manifest> stored = () -> manifest(point, clusterId, start, topics, all);
+    // Compacted topics come first, so that the pause of compaction is short.
+    Predicate<PartitionFollower> needsPause =
+        each ->
+            SqlTopics.hasCheckpoints(each.partition.topic())
+                || requireNonNull(topics.get(each.partition.topic())).hasPolicy("compact");
+    copy(
+        all,
+        needsPause,
+        () -> {
+          pauseCompaction();
+          tick(display, stored);
+        });
+    copy(all, needsPause.negate(), () -> tick(display, stored));
+    if (!all.values().stream().allMatch(each -> each.follower().isAtGoal())) {
+      throw new Interruption("the cluster removes records faster than they are read");
+    }
+    var packs = new PackWriter(repository, packPrefix);
+    var commits =
+        point.response().commits().stream()
+            .collect(
+                Collectors.groupingBy(each -> new TopicPartition(each.topic(), each.partition())));
+    all.forEach(
+        (partition, backup) -> backup.finish(commits.getOrDefault(partition, List.of()), packs));
+    packs.flush();
+    return stored.get();
+  }
+
+  private void requireSameHistory(Point point) {
+    if (!StandbyState.parse(point.response().state()).isPrimary()) {
+      // Its open transactions have no coordinator, so its points could tear them.
+      throw new ToolFailure(ErrorCode.POLICY_VIOLATION, StandbyState.refusal("backups"));
+    } else if (!mark.isEmpty() && point.history() != Comparison.Result.EQUAL) {
+      throw new ToolFailure(
+          "the cluster was rolled back, or replaced by a copy, during the backup; run the backup again");
+    }
+    mark = point.response().mark().isEmpty() ? mark : point.response().mark();
+  }
+
+  private Map<TopicPartition, PartitionBackup> aim(
+      Map<String, TopicDefinition> topics,
+      Map<TopicPartition, PointPartition> goals,
+      Succession.Start start) {
+    Map<String, List<Manifest.StoredPartition>> earlier = new HashMap<>();
+    if (start.base() instanceof Manifest base) {
+      base.topics().forEach(each -> earlier.put(each.definition().id(), each.partitions()));
+    }
+    Map<TopicPartition, PartitionBackup> all = new TreeMap<>();
+    for (TopicDefinition topic : topics.values()) {
+      List<Manifest.StoredPartition> before = earlier.getOrDefault(topic.id(), List.of());
+      for (int index = 0; index < Math.max(before.size(), topic.partitionCount()); index++) {
+        var partition = new TopicPartition(topic.name(), index);
+        Manifest.StoredPartition stored =
+            index < before.size() ? before.get(index) : Manifest.StoredPartition.EMPTY;
+        if (goals.get(partition) instanceof PointPartition goal) {
+          PartitionBackup backup =
+              partitions.computeIfAbsent(
+                  new PartitionId(topic.topicId(), index),
+                  _ -> new PartitionBackup(topic, partition, stored, start.isVerified(), goal));
+          backup.follower().aim(goal);
+          all.put(partition, backup);
+        } else if (!stored.pieces().isEmpty()) {
+          throw PartitionBackup.lostRecords(partition);
+        }
       }
     }
-    all.sort(Comparator.comparing(each -> !needsPause(each.topic)));
+    Histories.verify(
+        cluster,
+        all.values().stream().map(PartitionBackup::follower).toList(),
+        tails -> {
+          Map<TopicPartition, Comparison> results = new HashMap<>();
+          LogView.of(cluster, topics, tails.keySet())
+              .forEach(
+                  (partition, log) ->
+                      results.put(
+                          partition,
+                          new RecordComparison(
+                                  log, requireNonNull(all.get(partition)).view(repository))
+                              .ofLast(0, requireNonNull(tails.get(partition)).end())));
+          return results;
+        });
+    all.values().forEach(PartitionBackup::settle);
     return all;
   }
 
-  /// The pause also keeps SQL from deleting the checkpoints of the backup's time.
-  private static boolean needsPause(TopicDefinition topic) {
-    return topic.hasPolicy("compact") || SqlTopics.hasCheckpoints(topic.name());
+  /// Each thread fetches many partitions at once, and fills packs of its own.
+  private void copy(
+      Map<TopicPartition, PartitionBackup> all,
+      Predicate<PartitionFollower> wanted,
+      Runnable tick) {
+    var queue =
+        new WorkQueue<>(
+            LogCopy.lanes(
+                cluster,
+                all.values().stream()
+                    .map(PartitionBackup::follower)
+                    .filter(wanted.and(PartitionFollower::wantsRecords))
+                    .toList()));
+    queue.run(
+        cluster.threads(),
+        () -> {
+          var packs = new PackWriter(repository, packPrefix);
+          try (Endpoint own = cluster.another()) {
+            while (queue.next() instanceof List<PartitionFollower> lane) {
+              new LogCopy(own, true)
+                  .run(
+                      lane,
+                      (follower, append) -> {
+                        requireNonNull(all.get(follower.partition)).append(append, packs);
+                        readBytes.add(append.bytes().remaining());
+                      },
+                      queue::isStopped);
+            }
+          } catch (Interruption obstacle) {
+            packs.flush();
+            throw obstacle;
+          }
+          packs.flush();
+        },
+        tick);
   }
 
-  private void work(WorkQueue<PartitionBackup> queue, LiveTopics topics, String id) {
-    var packs = new PackWriter(repository, id, each -> stored.put(each.partition, each.stored()));
-    try (Endpoint own = cluster.another()) {
-      while (queue.next() instanceof PartitionBackup backup) {
-        topics.run(
-            own,
-            List.of(backup.topic.name()),
-            watched -> backup.copy(watched, repository, packs, readBytes, queue::isStopped));
-        compactedLeft.add(needsPause(backup.topic) ? -1 : 0);
-      }
+  private void tick(Progress display, Supplier<Manifest> stored) {
+    display.report(readBytes() >> 20, "MiB read", -1);
+    if (cluster.monotonicMs() > checkpointMs) {
+      checkpointMs = cluster.monotonicMs() + CHECKPOINT_MS;
+      repository.putUnfinished(stored.get());
     }
-    packs.flush();
   }
 
-  /// The backup without its topics.
-  private Manifest settings(BackupPoint point, TopicSelection selection, Succession.Start start) {
-    ClusterSettings settings =
-        ClusterSettings.of(
-            cluster,
-            denied -> {
-              throw new ToolFailure(denied);
-            });
-    ExportCredentialsResponse users = cluster.ask((one, reply) -> new UserAdmin(one).export(reply));
-    SortedMap<String, String> configs = new TreeMap<>();
-    DescribeConfigsResponse.DescribeConfigsResult described =
-        cluster.ask(
-            (one, reply) -> one.configs().describe(ConfigAdmin.Resource.allBrokers(), reply));
-    for (var config : described.configs()) {
-      if (config.value() instanceof String value) {
-        configs.put(config.name(), value);
-      } else {
-        report.note("not copied: the secret config " + config.name());
-      }
+  /// The backup is right without the pause. But each pass of compaction that removes a tombstone
+  /// which is not read yet makes it read that partition again.
+  private void pauseCompaction() {
+    if (cluster.monotonicMs() >= renewalMs) {
+      renewalMs = cluster.monotonicMs() + RENEWAL_MS;
+      Set<Integer> brokers =
+          cluster.<Topology>ask((one, reply) -> one.describe(List.of(), reply)).brokers().keySet();
+      // It does not wait for the brokers, since one may be down.
+      cluster.<Boolean>ask(
+          (one, reply) -> {
+            brokers.forEach(
+                id ->
+                    new CopyAdmin(one)
+                        .prepareBackup(
+                            id,
+                            PAUSE_MS,
+                            Reply.of(
+                                _ -> {},
+                                (code, _) ->
+                                    LOG.debug(
+                                        "broker {} does not pause its compaction: {}", id, code))));
+            reply.answered(true);
+          });
     }
+  }
+
+  private Manifest manifest(
+      Point point,
+      String clusterId,
+      Succession.Start start,
+      Map<String, TopicDefinition> topics,
+      Map<TopicPartition, PartitionBackup> all) {
+    Settings settings = point.metadata().settings();
     String id = repository.nextId(point.timeMs());
     return new Manifest(
         id,
-        point.clusterId(),
+        clusterId,
         start.history(id),
         point.timeMs(),
         null,
+        mark,
         selection.text().isEmpty() ? null : selection.text(),
         !selection.has(InternalTopic.SCHEMAS),
-        List.of(),
-        settings,
-        users.credentials().stream().map(Manifest.Credential::of).toList(),
-        configs);
-  }
-
-  private Manifest withRecords(Manifest empty, BackupPoint point) {
-    List<Manifest.StoredTopic> topics =
-        point.topics().all().stream()
+        topics.values().stream()
             .map(
                 topic ->
                     new Manifest.StoredTopic(
                         SqlTopics.stored(topic),
                         topic.partitions().stream()
-                            .map(each -> requireNonNull(stored.get(each)))
+                            .map(each -> requireNonNull(all.get(each)).durable())
                             .toList()))
-            .toList();
-    return new Manifest(
-        empty.id(),
-        empty.clusterId(),
-        empty.history(),
-        empty.timeMs(),
-        marks.next(),
-        empty.selection(),
-        empty.schemasUnselected(),
-        topics,
-        empty.settings(),
-        empty.credentials(),
-        empty.clusterConfigs());
+            .toList(),
+        StoredSettings.of(settings),
+        settings.of(ScramCredentialSet.class).stream().map(Manifest.Credential::of).toList(),
+        settings.brokerConfigs());
   }
 }

@@ -4,6 +4,8 @@ import barnabas.admin.text.Counts;
 import barnabas.admin.text.Progress;
 import barnabas.admin.text.Sizes;
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.WorkQueue;
 import barnabas.record.ImportedBatches;
@@ -33,9 +35,9 @@ public record Maintenance(Repository repository, Report report) {
     if (repository.unfinished() instanceof Manifest running
         && nowMs - running.timeMs() < RUNNING_MS_MAX
         && !repository.ids().contains(running.id())) {
-      throw new ToolFailure(
-          "the backup %s may still be running, so nothing was deleted; give --allow-unfinished if it was interrupted"
-              .formatted(running.id()));
+      throw new CopyFailure(
+          Cause.RUNNING_BACKUP,
+          "the backup %s may still be running, so nothing was deleted".formatted(running.id()));
     }
   }
 
@@ -69,7 +71,7 @@ public record Maintenance(Repository repository, Report report) {
       newestIsDamaged = !found.isEmpty();
     }
     if (newestIsDamaged && !faults.isEmpty()) {
-      report.result("later backups would share the damage; make the next one with --full");
+      report.result(report.explain(Cause.SHARED_DAMAGE, "later backups would share the damage"));
     }
     return allIntact;
   }
@@ -79,7 +81,9 @@ public record Maintenance(Repository repository, Report report) {
   ///
   /// @param asOneHistory whether only the newest `keep` of all histories together stay
   /// @param force also deletes what is unreadable or unknown
-  public void prune(int keep, long beforeMs, boolean asOneHistory, boolean force, boolean execute) {
+  /// @return how much it deletes
+  public String prune(
+      int keep, long beforeMs, boolean asOneHistory, boolean force, boolean execute) {
     List<String> ids = repository.ids();
     SortedMap<String, Long> packs = repository.packs();
     List<String> old = new ArrayList<>();
@@ -121,30 +125,30 @@ public record Maintenance(Repository repository, Report report) {
                     ? !unknown.containsKey(name)
                     : needed.contains(name) || !released.contains(name));
     unknown.keySet().removeAll(unused.keySet());
-    delete(old, unused, execute);
     explainWhatStays(unknown, histories.size());
+    return delete(old, unused, execute);
   }
 
-  private void delete(List<String> ids, Map<String, Long> packs, boolean execute) {
+  private String delete(List<String> ids, Map<String, Long> packs, boolean execute) {
     ids.forEach(report::result);
     if (execute) {
       ids.forEach(repository::delete);
       packs.keySet().forEach(repository::deletePack);
     }
-    report.result(
-        (execute ? "deleted %s, and %s" : "--execute would delete %s, and %s")
-            .formatted(Counts.of(ids.size(), "backup"), size(packs)));
+    return "%s, and %s".formatted(Counts.of(ids.size(), "backup"), size(packs));
   }
 
   private void explainWhatStays(Map<String, Long> unknown, int historyCount) {
     if (historyCount > 1) {
       report.note(
-          "the backups are of %d clusters or copies, and each keeps its newest; --as-one-history counts them as one"
+          Cause.SEVERAL_HISTORIES,
+          "the backups are of %d clusters or copies, and each keeps its newest"
               .formatted(historyCount));
     }
     if (!unknown.isEmpty()) {
       report.note(
-          "%s stay that no backup names; they are of an interrupted backup or of a missing manifest, and --force deletes them"
+          Cause.UNKNOWN_FILES,
+          "%s stay that no backup names; they are of an interrupted backup or of a missing manifest"
               .formatted(size(unknown)));
     }
     repository.lifecycleWarnings().forEach(each -> report.note(each));
@@ -158,16 +162,17 @@ public record Maintenance(Repository repository, Report report) {
       if (acceptsDamage) {
         return null;
       }
-      throw new ToolFailure(
-          damaged.getMessage()
-              + "; nothing was deleted, since its records are unknown. Put it back, or give --force once it is old enough to be deleted");
+      throw new CopyFailure(
+          Cause.UNREADABLE_MANIFEST,
+          damaged.getMessage() + "; nothing was deleted, since its records are unknown");
     }
   }
 
   private void requireWholeSuccessor(History history, String id) {
     if (!history.keepsWholeBackup) {
-      throw new ToolFailure(
-          "files of all backups after %s that would stay are missing or cut short; nothing was deleted. Make a backup with --full first, or give --force"
+      throw new CopyFailure(
+          Cause.NO_WHOLE_SUCCESSOR,
+          "files of all backups after %s that would stay are missing or cut short; nothing was deleted"
               .formatted(id));
     }
   }
@@ -186,6 +191,7 @@ public record Maintenance(Repository repository, Report report) {
     var queue = new WorkQueue<>(pieces);
     try (Progress progress = report.progress()) {
       queue.run(
+          WorkQueue.THREADS,
           () -> {
             while (queue.next() instanceof Manifest.Piece piece) {
               try {

@@ -1,19 +1,21 @@
 package barnabas.copy.backup;
 
 import barnabas.auth.Bytes;
-import barnabas.broker.share.PositionEpochs;
-import barnabas.coordinator.schema.ShareProgress;
 import barnabas.copy.cluster.TopicDefinition;
-import barnabas.copy.state.ClusterSettings;
+import barnabas.copy.state.Settings;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.InternalTopic;
-import barnabas.wire.ExportCredentialsResponse;
-import barnabas.wire.ImportCredentialsRequest;
+import barnabas.metadata.image.ImageEvents;
+import barnabas.metadata.schema.Event;
+import barnabas.metadata.schema.ScramCredentialSet;
+import barnabas.wire.OffsetForLeaderEpochResponse.EpochEndOffset;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param history the id of the backup with which this cluster took the repository over from
 ///   another cluster or copy; null for its first owner
-/// @param timeMs transactions that were decided later are restored as aborted
-/// @param mark a [ClusterMark] from after its records were read; null if it has none
+/// @param timeMs of its point. Up to release 0.5, transactions that were decided later do not count
+/// @param mark what releases 0.4 and 0.5 had for `pointMark`
+/// @param pointMark names the history of the cluster's metadata up to its point
 /// @param selection the options that selected its topics; null for all
 /// @param schemasUnselected whether `_schemas` is stored only for the schemas of the other topics
 /// @param clusterConfigs the dynamic configs of all brokers
@@ -34,10 +37,11 @@ public record Manifest(
     @Nullable String history,
     long timeMs,
     @Nullable String mark,
+    @Nullable String pointMark,
     @Nullable String selection,
     boolean schemasUnselected,
     List<StoredTopic> topics,
-    ClusterSettings settings,
+    StoredSettings settings,
     List<Credential> credentials,
     SortedMap<String, String> clusterConfigs) {
 
@@ -47,7 +51,9 @@ public record Manifest(
   /// A partition's records.
   ///
   /// @param lastEpoch the leader epoch of the last batch; -1 if that is not known
-  /// @param settledOffset markers before it were written before the backup began
+  /// @param settledOffset the transactions with a marker before it count, whatever its timestamp
+  /// @param ownMarkerCount its last piece has that many commit markers which the source had yet to
+  ///   write
   /// @param copiedMs the time of its last complete backup; only release 0.3 reads it
   /// @param fullBytes the size of the pieces when they were all read in one backup; 0 before
   /// @param lastCrc the checksum of the last batch
@@ -58,6 +64,7 @@ public record Manifest(
       long endOffset,
       int lastEpoch,
       long settledOffset,
+      int ownMarkerCount,
       long copiedMs,
       long fullBytes,
       int lastCrc,
@@ -66,49 +73,23 @@ public record Manifest(
       List<Piece> pieces) {
 
     static final StoredPartition EMPTY =
-        new StoredPartition(0, 0, -1, 0, 0, 0, 0, 0, Collections.emptyNavigableMap(), List.of());
-
-    StoredPartition unverified() {
-      return new StoredPartition(
-          startOffset,
-          endOffset,
-          lastEpoch,
-          settledOffset,
-          copiedMs,
-          fullBytes,
-          lastCrc,
-          purgedOffset,
-          null,
-          pieces);
-    }
+        new StoredPartition(0, 0, -1, 0, 0, 0, 0, 0, 0, Collections.emptyNavigableMap(), List.of());
 
     /// Whether the cluster may have other records at these offsets. Release 0.3 did not check that.
     boolean isUnverified() {
       return epochStarts == null;
     }
 
-    /// Where a reader continues whose last record had this leader epoch: before its offset, if an
-    /// unclean election has replaced records that it has read (KIP-320). Restored batches get new
-    /// leader epochs, so the reader could no longer detect that.
-    ///
-    /// @param leaderEpoch -1 if it is not known
-    long validOffset(long offset, int leaderEpoch) {
-      Map.Entry<Integer, Long> next =
-          leaderEpoch < 0 || epochStarts == null ? null : epochStarts.higherEntry(leaderEpoch);
-      return next == null ? offset : Math.min(offset, next.getValue());
-    }
-
-    /// The same for a queue.
-    long validOffset(ShareProgress queue) {
+    /// Its latest leader epoch up to a given one, and where that ends.
+    EpochEndOffset epochEnd(int epoch) {
+      var unknown = EpochEndOffset.DEFAULT.withLeaderEpoch(epoch).withEndOffset(Long.MAX_VALUE);
       if (epochStarts == null || epochStarts.isEmpty()) {
-        return queue.nextOffset();
+        return unknown;
       }
-      var log =
-          new PositionEpochs(
-              epochStarts.entrySet().stream()
-                  .map(each -> new ShareProgress.ShareEpoch(each.getKey(), each.getValue()))
-                  .toList());
-      return queue.nextOffset() - log.diverged(queue.nextOffset(), queue.epochs());
+      Map.Entry<Integer, Long> next = epochStarts.higherEntry(epoch);
+      return unknown
+          .withLeaderEpoch(Objects.requireNonNullElse(epochStarts.floorKey(epoch), -1))
+          .withEndOffset(next == null ? Long.MAX_VALUE : next.getValue());
     }
 
     long bytes() {
@@ -140,7 +121,7 @@ public record Manifest(
       String storedKey,
       String serverKey) {
 
-    public static Credential of(ExportCredentialsResponse.ExportedCredential exported) {
+    static Credential of(ScramCredentialSet exported) {
       return new Credential(
           exported.user(),
           exported.mechanism(),
@@ -150,9 +131,9 @@ public record Manifest(
           text(exported.serverKey()));
     }
 
-    ImportCredentialsRequest.ImportedCredential imported() {
-      return new ImportCredentialsRequest.ImportedCredential(
-          user, mechanism, iterations, bytes(salt), bytes(storedKey), bytes(serverKey));
+    ScramCredentialSet event() {
+      return new ScramCredentialSet(
+          user, mechanism, bytes(salt), iterations, bytes(storedKey), bytes(serverKey), false);
     }
 
     @Override
@@ -167,6 +148,19 @@ public record Manifest(
     private static ByteBuffer bytes(String text) {
       return ByteBuffer.wrap(Base64.getDecoder().decode(text));
     }
+  }
+
+  /// Empty for a backup of release 0.3.
+  String anyMark() {
+    return Objects.requireNonNullElse(pointMark, Objects.requireNonNullElse(mark, ""));
+  }
+
+  Settings allSettings() {
+    List<Event> all = settings.events();
+    credentials.forEach(each -> all.add(each.event()));
+    clusterConfigs.forEach(
+        (key, value) -> all.add(ImageEvents.config(ConfigResource.ALL_BROKERS, key, value)));
+    return new Settings(all);
   }
 
   Stream<Piece> pieces() {

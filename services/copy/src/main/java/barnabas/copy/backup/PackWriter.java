@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Consumer;
 
 /// Collects the pieces of any partitions into packs, so that small ones need no object of their
 /// own. Owned by one thread.
@@ -19,7 +18,7 @@ final class PackWriter {
 
   private final Repository repository;
   private final String backupId;
-  private final Consumer<PartitionBackup> stored;
+
   private final Set<PartitionBackup> unstored = new LinkedHashSet<>();
   private ByteBuffer pack = ByteBuffer.allocate(PACK_BYTES);
   private String name;
@@ -27,11 +26,10 @@ final class PackWriter {
   /// The only topic in the pack; empty if it has several.
   private String topic = "";
 
-  /// @param stored gets a partition when all its pieces so far are stored
-  PackWriter(Repository repository, String backupId, Consumer<PartitionBackup> stored) {
+  PackWriter(Repository repository, String backupId) {
     this.repository = repository;
     this.backupId = backupId;
-    this.stored = stored;
+
     name = newName();
   }
 
@@ -73,7 +71,7 @@ final class PackWriter {
     return piece;
   }
 
-  /// Reports the partition with the next flush.
+  /// Tells the partition when the next flush has stored its pieces.
   void changed(PartitionBackup partition) {
     unstored.add(partition);
   }
@@ -84,7 +82,7 @@ final class PackWriter {
       pack.clear();
       name = newName();
     }
-    unstored.forEach(stored);
+    unstored.forEach(PartitionBackup::stored);
     unstored.clear();
   }
 

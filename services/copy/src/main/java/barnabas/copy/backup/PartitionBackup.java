@@ -1,115 +1,209 @@
 package barnabas.copy.backup;
 
-import static java.util.Objects.requireNonNull;
-
-import barnabas.admin.records.CheckedBatches;
 import barnabas.admin.records.PartitionCursor;
 import barnabas.admin.text.ToolFailure;
+import barnabas.auth.Bytes;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
-import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.BatchStream;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.log.Append;
+import barnabas.copy.log.Comparison;
+import barnabas.copy.log.LogView;
+import barnabas.copy.log.OpenTransactions;
+import barnabas.copy.log.PartitionFollower;
 import barnabas.record.ImportedBatches;
 import barnabas.record.MalformedBatchException;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
+import barnabas.wire.FetchResponse;
+import barnabas.wire.Payload;
+import barnabas.wire.TakeStandbyPointResponse;
+import barnabas.wire.TakeStandbyPointResponse.PointPartition;
+import barnabas.wire.Uuid;
 import barnabas.world.Invariant;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
-/// Extends a partition's stored records up to a [BackupPoint]. Owned by one thread.
+/// Extends a partition's stored records from goal to goal. Owned by one thread at a time.
 final class PartitionBackup {
-  private static final int WAIT_MS_MAX = 120_000;
-
   /// A compacted partition is read again when its pieces have doubled, and grown by this much.
   private static final long GROWTH_BYTES_MIN = 64 << 20;
 
   final TopicPartition partition;
-  final TopicDefinition topic;
-  private final BackupPoint point;
-  private final Manifest.StoredPartition before;
+  private final Uuid topicId;
+  private final boolean hasEarlierRecords;
   private final NavigableMap<Integer, Long> epochStarts = new TreeMap<>();
   private final List<Manifest.Piece> pieces = new ArrayList<>();
+  private PartitionFollower follower;
   private long startOffset;
   private long endOffset;
   private int lastEpoch;
   private int lastCrc;
-  private long copiedMs;
+  private int ownMarkerCount;
   private long fullBytes;
   private long purgedOffset;
-  private boolean hasBegun;
 
-  /// Whether the pieces begin with those of the earlier backup.
-  private boolean continues;
+  /// The state when its last piece was stored, which any thread may read.
+  private volatile Manifest.StoredPartition durable;
+
+  /// Whether the earlier backup's pieces are only compared, and then read again.
+  private boolean isOutdated;
 
   /// @param before what an earlier backup has of it
+  /// @param isVerified whether the cluster is known to have the history of that backup's metadata
   PartitionBackup(
       TopicDefinition topic,
       TopicPartition partition,
-      BackupPoint point,
-      Manifest.StoredPartition before) {
-    this.topic = topic;
+      Manifest.StoredPartition before,
+      boolean isVerified,
+      PointPartition goal) {
     this.partition = partition;
-    this.point = point;
-    this.before = before;
-    if (before.endOffset() > targetOffset()) {
-      throw lostRecords(partition);
+    topicId = topic.topicId();
+    // A checkpoint must not pass off unverified records as verified ones.
+    durable = isVerified ? before : Manifest.StoredPartition.EMPTY;
+    hasEarlierRecords = !before.pieces().isEmpty();
+    startOffset = before.startOffset();
+    endOffset = before.endOffset() - before.ownMarkerCount();
+    before.pieces().stream().filter(each -> each.endOffset() <= endOffset).forEach(pieces::add);
+    epochStarts.putAll(Objects.requireNonNullElse(before.epochStarts(), Map.of()));
+    lastEpoch = before.lastEpoch();
+    lastCrc = before.lastCrc();
+    fullBytes = before.fullBytes();
+    purgedOffset = before.purgedOffset();
+    isOutdated = pieces.isEmpty() || !isVerified || isOutdated(topic, before, goal);
+    follower =
+        new PartitionFollower(
+            partition,
+            topicId,
+            startOffset,
+            endOffset,
+            isVerified && lastEpoch >= 0
+                ? new PartitionFollower.Proof(lastEpoch, endOffset)
+                : PartitionFollower.Proof.NONE);
+  }
+
+  /// Otherwise this backup would become the newest, and pruning would delete the only copy.
+  static CopyFailure lostRecords(TopicPartition partition) {
+    return new CopyFailure(
+        Cause.LOST_RECORDS,
+        partition
+            + " has lost records that the last backup has, as after an unclean election or a rollback");
+  }
+
+  PartitionFollower follower() {
+    return follower;
+  }
+
+  Manifest.StoredPartition durable() {
+    return durable;
+  }
+
+  /// The stored records, for a comparison with the log.
+  LogView view(Repository repository) {
+    PartitionCursor.Fetch fetch =
+        (offset, _) ->
+            new CopyAdmin.Fetched(
+                FetchResponse.PartitionData.DEFAULT.withRecords(
+                    Payload.of(
+                        repository.batches(
+                            pieces.stream()
+                                .filter(each -> each.endOffset() > offset)
+                                .findFirst()
+                                .orElseThrow()))));
+    long start = pieces.isEmpty() ? endOffset : startOffset;
+    return new LogView(
+        start,
+        start,
+        endOffset,
+        range -> new BatchStream(new PartitionCursor.Source(partition, 1, fetch), () -> 0, range));
+  }
+
+  /// Acts on the comparison of the histories. Stored records that may be outdated are read again.
+  void settle() {
+    Comparison fault = follower.fault();
+    refuseIfDiverged(fault);
+    if (fault != null || isOutdated) {
+      PointPartition goal = follower.goal();
+      follower = new PartitionFollower(partition, topicId);
+      follower.aim(goal);
+      pieces.clear();
+      epochStarts.clear();
+      startOffset = 0;
+      endOffset = 0;
+      lastEpoch = -1;
+      fullBytes = 0;
+      purgedOffset = goal.purgedOffset();
+      isOutdated = false;
     }
   }
 
-  /// @param bytes counts those that were read
-  void copy(
-      Endpoint cluster,
-      Repository repository,
-      PackWriter packs,
-      LongAdder bytes,
-      BooleanSupplier stopped) {
-    begin(cluster, repository);
-    PartitionCursor cursor = cursor(cluster);
-    while (cursor.hasNext()) {
-      if (stopped.getAsBoolean()) {
-        return;
-      }
-      CheckedBatches batches = cursor.next(cluster.fetchBytes());
-      if (batches.response().hasDiverged() || batches.response().isOutOfRange()) {
-        long start = requireNonNull(cluster.startOffsets(List.of(partition)).get(partition));
-        if (start <= endOffset && !pieces.isEmpty()) {
-          throw lostRecords(partition);
-        }
-        restartAt(start);
-        cursor = cursor(cluster);
-      } else if (continues && hasPurgedUnread(batches, cluster)) {
-        restartAt(startOffset);
-        cursor = cursor(cluster);
-      } else if (!batches.all().isEmpty()) {
-        ByteBuffer read = checked(batches.bytes());
-        pieces.add(packs.add(this, batches.all(), read));
-        batches.all().forEach(this::advance);
-        bytes.add(read.remaining());
-      }
+  void append(Append append, PackWriter packs) {
+    if (append.batches().isEmpty()) {
+      startOffset = append.startOffset();
+      pieces.removeIf(each -> each.endOffset() <= startOffset);
+      lastEpoch = startOffset >= endOffset ? -1 : lastEpoch;
+      endOffset = Math.max(endOffset, startOffset);
+      return;
     }
-    Invariant.check(endOffset >= targetOffset(), "a backup ends before its point", partition);
-    copiedMs = point.timeMs();
-    fullBytes = fullBytes == 0 ? stored().bytes() : fullBytes;
+    pieces.add(packs.add(this, append.batches(), checked(append.bytes())));
+    for (RecordBatch batch : append.batches()) {
+      epochStarts.putIfAbsent(batch.partitionLeaderEpoch(), batch.baseOffset());
+      endOffset = batch.nextOffset();
+      lastEpoch = batch.partitionLeaderEpoch();
+      lastCrc = batch.crc();
+    }
+  }
+
+  /// Ends the backup at the follower's goal.
+  ///
+  /// @param commits those that the point has, although their markers may lie beyond the goal
+  void finish(List<TakeStandbyPointResponse.PointCommit> commits, PackWriter packs) {
+    Invariant.check(
+        follower.isAtGoal() && endOffset == follower.endOffset(),
+        "a backup must end at its point",
+        partition);
+    follower.raiseStart(each -> append(each, packs));
+    fullBytes = fullBytes == 0 ? state().bytes() : fullBytes;
+    var bytes = new ByteArrayOutputStream();
+    for (var each : commits) {
+      bytes.writeBytes(
+          Bytes.copy(
+              OpenTransactions.marker(
+                      true, each.producerId(), each.decidedMs(), endOffset + ownMarkerCount++)
+                  .bytes()));
+    }
+    if (ownMarkerCount > 0) {
+      List<RecordBatch> markers = new ArrayList<>();
+      RecordBatches.in(ByteBuffer.wrap(bytes.toByteArray())).forEach(markers::add);
+      pieces.add(packs.add(this, markers, ByteBuffer.wrap(bytes.toByteArray())));
+    }
     packs.changed(this);
   }
 
-  Manifest.StoredPartition stored() {
-    if (!hasBegun) {
-      return before;
-    }
+  /// Notes that all its pieces so far are stored.
+  void stored() {
+    durable = state();
+  }
+
+  private Manifest.StoredPartition state() {
+    long end = endOffset + ownMarkerCount;
     return new Manifest.StoredPartition(
         startOffset,
-        endOffset,
+        end,
         lastEpoch,
-        point.settled().getOrDefault(partition, 0L),
-        copiedMs,
+        end,
+        ownMarkerCount,
+        0,
         fullBytes,
         lastCrc,
         purgedOffset,
@@ -117,98 +211,10 @@ final class PartitionBackup {
         List.copyOf(pieces));
   }
 
-  /// Otherwise this backup would become the newest, and pruning would delete the only copy.
-  static ToolFailure lostRecords(TopicPartition partition) {
-    return new ToolFailure(
-        "%s has lost records that the last backup has, as after an unclean election or a rollback; restore them first, or give --full to go on without them"
-            .formatted(partition));
-  }
-
-  /// Takes over the earlier backup's pieces if they are still right.
-  private void begin(Endpoint cluster, Repository repository) {
-    restartAt(requireNonNull(point.starts().get(partition)));
-    hasBegun = true;
-    if (before.endOffset() <= startOffset || before.pieces().isEmpty()) {
-      return;
-    }
-    Continuity continuity = continuity(cluster, repository);
-    refuseIfDiverged(continuity);
-    continues = continuity == Continuity.SAME && !isOutdated();
-    if (continues) {
-      before.pieces().stream().filter(each -> each.endOffset() > startOffset).forEach(pieces::add);
-      epochStarts.putAll(requireNonNull(before.epochStarts()));
-      endOffset = before.endOffset();
-      lastEpoch = before.lastEpoch();
-      lastCrc = before.lastCrc();
-      copiedMs = before.copiedMs();
-      fullBytes = before.fullBytes();
-      purgedOffset = before.purgedOffset();
-    }
-  }
-
-  private void refuseIfDiverged(Continuity continuity) {
-    if (continuity == Continuity.DIVERGED) {
+  private void refuseIfDiverged(@Nullable Comparison fault) {
+    if (fault != null && fault.result() == Comparison.Result.DIFFERENT && hasEarlierRecords) {
       throw lostRecords(partition);
     }
-  }
-
-  private Continuity continuity(Endpoint cluster, Repository repository) {
-    var last = new CopyAdmin.Position(topic.topicId(), before.endOffset() - 1, before.lastEpoch());
-    var cursor =
-        new PartitionCursor(
-            cluster.source(partition, _ -> last, false, WAIT_MS_MAX),
-            last.offset(),
-            before.endOffset());
-    while (cursor.hasNext()) {
-      CheckedBatches first = cursor.next(1);
-      if (first.response().hasDiverged()) {
-        return Continuity.DIVERGED;
-      } else if (first.response().isOutOfRange()) {
-        break;
-      } else if (!first.all().isEmpty()) {
-        RecordBatch present = first.all().getFirst();
-        return present.crc() == before.lastCrc() && present.nextOffset() == before.endOffset()
-            ? Continuity.SAME
-            : Continuity.of(lastStoredBatch(repository), present);
-      }
-    }
-    return Continuity.UNKNOWN;
-  }
-
-  private RecordBatch lastStoredBatch(Repository repository) {
-    List<RecordBatch> batches = new ArrayList<>();
-    try {
-      RecordBatches.in(repository.batches(before.pieces().getLast())).forEach(batches::add);
-    } catch (ToolFailure damaged) {
-      throw new ToolFailure(damaged.getMessage() + "; --full reads everything again");
-    }
-    return batches.getLast();
-  }
-
-  /// Whether compaction may have removed a tombstone or marker that the earlier backup lacks.
-  private boolean hasPurgedUnread(CheckedBatches batches, Endpoint cluster) {
-    return batches.mayLackTombstone(
-        before.endOffset(),
-        () -> cluster.purgedOffsets(List.of(partition)).getOrDefault(partition, Long.MAX_VALUE));
-  }
-
-  private void advance(RecordBatch batch) {
-    epochStarts.putIfAbsent(batch.partitionLeaderEpoch(), batch.baseOffset());
-    endOffset = batch.nextOffset();
-    lastEpoch = batch.partitionLeaderEpoch();
-    lastCrc = batch.crc();
-  }
-
-  private long targetOffset() {
-    return requireNonNull(point.ends().get(partition));
-  }
-
-  /// Continues after the pieces.
-  private PartitionCursor cursor(Endpoint cluster) {
-    LongFunction<CopyAdmin.Position> position =
-        offset -> new CopyAdmin.Position(topic.topicId(), offset, lastEpoch);
-    return new PartitionCursor(
-        cluster.source(partition, position, false, WAIT_MS_MAX), endOffset, targetOffset());
   }
 
   /// A restore would refuse what fails here.
@@ -222,24 +228,13 @@ final class PartitionBackup {
 
   /// A rollback can undo a deletion of the first records. And the copy of a topic that is no longer
   /// compacted would keep the values of deleted keys.
-  private boolean isOutdated() {
-    if (before.isUnverified() || before.startOffset() > startOffset) {
+  private static boolean isOutdated(
+      TopicDefinition topic, Manifest.StoredPartition before, PointPartition goal) {
+    if (before.isUnverified() || before.startOffset() > goal.startOffset()) {
       return true;
     }
     return topic.hasPolicy("compact")
         ? before.fullBytes() > 0 && before.bytes() > 2 * before.fullBytes() + GROWTH_BYTES_MIN
-        : purgedOffset > before.purgedOffset();
-  }
-
-  private void restartAt(long offset) {
-    continues = false;
-    pieces.clear();
-    epochStarts.clear();
-    purgedOffset = point.purged().getOrDefault(partition, 0L);
-    startOffset = offset;
-    endOffset = offset;
-    lastEpoch = -1;
-    copiedMs = point.timeMs();
-    fullBytes = 0;
+        : goal.purgedOffset() > before.purgedOffset();
   }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.log.OpenTransactions;
 import barnabas.copy.state.SchemaCopy;
 import barnabas.record.BatchFilter;
 import barnabas.record.BatchHeader;
@@ -12,7 +13,6 @@ import barnabas.record.ByteInput;
 import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
-import barnabas.wire.DescribeProducersResponse;
 import barnabas.wire.Reader;
 import barnabas.wire.Uuid;
 import java.io.ByteArrayOutputStream;
@@ -22,12 +22,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
 /// Writes one partition's stored records to its topic, after those that it has. Transactions that
-/// the [RestorePoint] does not include are aborted.
+/// the [RestorePoint] does not include are aborted, or left open.
 record PartitionRestore(
     TopicPartition partition,
     Uuid topicId,
@@ -51,8 +50,7 @@ record PartitionRestore(
       }
       bytes.add(piece.length());
     }
-    end = append(target, end, stored.startOffset(), Reader.NO_BYTES);
-    return append(target, end, 0, abortMarkers(target, end));
+    return append(target, end, stored.startOffset(), Reader.NO_BYTES);
   }
 
   private long append(Endpoint target, long offset, long startOffset, ByteBuffer records) {
@@ -71,41 +69,15 @@ record PartitionRestore(
         batches.add(before(batch, untilOffset));
         changed = true;
       } else if (ControlMarker.isCommit(batch) && !point.includes(batch, stored)) {
-        int coordinatorEpoch = ControlMarker.in(batch).orElseThrow().coordinatorEpoch();
         batches.add(
-            abortMarker(
-                batch.baseOffset(), batch.producerId(), batch.producerEpoch(), coordinatorEpoch));
+            OpenTransactions.marker(false, batch.producerId(), point.timeMs(), batch.baseOffset())
+                .bytes());
         changed = true;
       } else {
         batches.add(batch.bytes());
       }
     }
     return changed ? joined(batches) : piece;
-  }
-
-  /// For the transactions that are open at the end.
-  private ByteBuffer abortMarkers(Endpoint target, long endOffset) {
-    SortedMap<TopicPartition, List<DescribeProducersResponse.ProducerState>> producers =
-        target.ask((one, reply) -> one.describeProducers(List.of(partition), reply));
-    List<ByteBuffer> markers = new ArrayList<>();
-    for (var producer : requireNonNull(producers.get(partition))) {
-      if (producer.currentTxnStartOffset() >= 0) {
-        markers.add(
-            abortMarker(
-                endOffset + markers.size(),
-                producer.producerId(),
-                (short) producer.producerEpoch(),
-                Math.max(0, producer.coordinatorEpoch())));
-      }
-    }
-    return joined(markers);
-  }
-
-  private ByteBuffer abortMarker(long offset, long producerId, short epoch, int coordinatorEpoch) {
-    RecordBatch marker =
-        new ControlMarker(false, coordinatorEpoch).batch(producerId, epoch, point.timeMs());
-    marker.assign(offset, RecordBatch.NONE);
-    return marker.bytes();
   }
 
   /// The batch without its records from an offset on. It still covers their offsets.

@@ -2,6 +2,8 @@ package barnabas.copy.backup;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.auth.Secret;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.objects.BucketStore;
 import barnabas.world.MissingObject;
 import barnabas.world.ObjectStore;
@@ -128,8 +130,7 @@ public final class Repository implements AutoCloseable {
   public Manifest manifest(String id) {
     Manifest manifest = ID.matcher(id).matches() ? read(MANIFESTS + id) : null;
     if (manifest == null) {
-      throw new ToolFailure(
-          "%s has no backup %s; './barnabas backup list' shows them".formatted(location, id));
+      throw new CopyFailure(Cause.NO_SUCH_BACKUP, "%s has no backup %s".formatted(location, id));
     } else if (!manifest.id().equals(id)) {
       throw damaged(MANIFESTS + id);
     }
@@ -222,11 +223,9 @@ public final class Repository implements AutoCloseable {
     if (key == null && password == null) {
       return null;
     } else if (key == null) {
-      throw new ToolFailure(
-          location
-              + " is not encrypted; leave out --password-file, or back up to an empty destination");
+      throw new CopyFailure(Cause.NOT_ENCRYPTED, location + " is not encrypted");
     } else if (password == null) {
-      throw new ToolFailure(location + " is encrypted; give --password-file FILE");
+      throw new CopyFailure(Cause.ENCRYPTED, location + " is encrypted");
     }
     Encryption opened = Encryption.of(key, password);
     if (opened == null) {

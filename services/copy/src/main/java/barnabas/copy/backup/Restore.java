@@ -7,6 +7,8 @@ import barnabas.admin.text.Counts;
 import barnabas.admin.text.Progress;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
@@ -83,8 +85,7 @@ public record Restore(
     requireComplete(gaps(repository, manifest, point, wanted), report);
     announce(manifest, point, wanted.size(), hasSettings, report);
     if (isWhole() && !hasSettings) {
-      report.note(
-          "the cluster has other topics, so only --settings would restore users, ACLs, quotas and configs");
+      report.note(Cause.OTHER_TOPICS, "the cluster has other topics");
     }
     var schemas = new SchemaCopy(target, registry, report);
     if (!wanted.containsKey(InternalTopic.SCHEMAS)) {
@@ -97,14 +98,13 @@ public record Restore(
   private void requireAcls(Manifest manifest, Endpoint target, Set<String> bare) {
     Map<String, String> originals = new TreeMap<>();
     bare.forEach(name -> originals.put(name, name.substring(prefix.length())));
-    acls.require(manifest.settings(), target, originals);
+    acls.require(manifest.allSettings(), target, originals);
   }
 
   private void requireComplete(List<String> gaps, Report report) {
     if (!gaps.isEmpty() && !allowsIncomplete) {
-      throw new ToolFailure(
-          "nothing was restored: %s; --allow-incomplete restores what there is"
-              .formatted(String.join("; ", gaps)));
+      throw new CopyFailure(
+          Cause.INCOMPLETE_RESTORE, "nothing was restored: %s".formatted(String.join("; ", gaps)));
     }
     gaps.forEach(report::note);
   }
@@ -120,17 +120,17 @@ public record Restore(
       checkEarlierRecords(repository, manifest, gaps);
       checkCuts(wanted, point, repository, gaps);
       if (prefix.isEmpty()) {
-        checkOffsets(new OffsetReplay(manifest, repository, point), wanted.values(), gaps);
+        checkOffsets(new StoredGroups(manifest, repository, point), wanted.values(), gaps);
       }
     } else if (untilMs != Long.MAX_VALUE && untilMs > manifest.timeMs()) {
       gaps.add(
-          "--until is later than this backup, so records written since the backup are missing");
+          "the chosen time is later than this backup, so records written since the backup are missing");
     }
     return gaps;
   }
 
   private void checkOffsets(
-      OffsetReplay replay, Collection<Manifest.StoredTopic> topics, List<String> gaps) {
+      StoredGroups replay, Collection<Manifest.StoredTopic> topics, List<String> gaps) {
     Set<TopicPartition> partitions = new HashSet<>();
     topics.forEach(topic -> partitions.addAll(topic.definition().partitions()));
     List<String> groups =
@@ -153,7 +153,12 @@ public record Restore(
                 manifest.id(),
                 Instant.ofEpochMilli(point.timeMs()),
                 Counts.of(topics, "topic"),
-                hasSettings ? ", " + users(manifest) + ", " + manifest.settings().summary() : ""));
+                hasSettings
+                    ? ", "
+                        + Counts.of(manifest.allSettings().userCount(), "user")
+                        + ", "
+                        + manifest.allSettings().summary()
+                    : ""));
   }
 
   private void beginSchemas(
@@ -221,7 +226,7 @@ public record Restore(
             .toList();
     if (!lacking.isEmpty()) {
       gaps.add(
-          "records of %s were deleted or compacted before this backup; --backup %s may have them"
+          "records of %s were deleted or compacted before this backup; the backup %s may have them"
               .formatted(Names.list(lacking), earlier.getLast()));
     }
   }
@@ -245,11 +250,11 @@ public record Restore(
     }
     if (!disordered.isEmpty()) {
       gaps.add(
-          "timestamps are out of order, so records from before that time are left out of %s; an earlier --backup without --until has all its records"
+          "timestamps are out of order, so records from before that time are left out of %s; an earlier backup, restored whole, has all its records"
               .formatted(Names.list(disordered)));
     }
     if (!hasRecords) {
-      gaps.addFirst("--until: the backup has no records up to that time");
+      gaps.addFirst("the backup has no records up to the chosen time");
       throw new ToolFailure(String.join("; ", gaps));
     }
   }
@@ -284,11 +289,6 @@ public record Restore(
     run.finish(hasSettings);
     return "restored %s, and the offsets of %s"
         .formatted(Counts.partitions(ends.size()), Counts.of(groups, "group"));
-  }
-
-  private static String users(Manifest manifest) {
-    return Counts.of(
-        manifest.credentials().stream().map(Manifest.Credential::user).distinct().count(), "user");
   }
 
   private static String choose(Repository repository, long untilMs) {
@@ -329,7 +329,7 @@ public record Restore(
     for (String other : repository.ids().reversed()) {
       try {
         requireTopics(repository.manifest(other));
-        return "; the newest that has what --topics names is --backup " + other;
+        return "; the newest that has the selected topics is the backup " + other;
       } catch (ToolFailure _) {
         // An older one may have the topics, and be readable.
       }

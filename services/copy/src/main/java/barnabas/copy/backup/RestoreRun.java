@@ -5,17 +5,20 @@ import static java.util.Objects.requireNonNull;
 import barnabas.admin.text.Progress;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
-import barnabas.copy.cluster.LiveTopics;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.cluster.WorkQueue;
+import barnabas.copy.log.OpenTransactions;
 import barnabas.copy.state.KeptGroups;
 import barnabas.copy.state.SchemaCopy;
 import barnabas.copy.state.TargetTopics;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.tables.catalog.CatalogLog;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,9 +77,9 @@ final class RestoreRun {
           if (topic.importSource().isEmpty()) {
             ordinary.add(name);
           } else if (!topic.importSource().equals(origin)) {
-            throw new ToolFailure(
-                "%s is being filled from %s; continue with the same --backup and --until, or delete it"
-                    .formatted(name, topic.importSource()));
+            throw new CopyFailure(
+                Cause.OTHER_RESTORE,
+                "%s is being filled from %s".formatted(name, topic.importSource()));
           }
         });
     boolean wasFinishing =
@@ -84,9 +87,8 @@ final class RestoreRun {
             && ordinary.size() < existing.size()
             && ordinary.stream().allMatch(name -> isRestored(requireNonNull(existing.get(name))));
     if (!ordinary.isEmpty() && !wasFinishing) {
-      throw new ToolFailure(
-          "these topics exist: %s; delete them, or give --exclude or --prefix"
-              .formatted(Names.list(ordinary)));
+      throw new CopyFailure(
+          Cause.TOPICS_EXIST, "these topics exist: %s".formatted(Names.list(ordinary)));
     }
     ordinary.forEach(wanted::remove);
     ordinary.forEach(existing::remove);
@@ -127,32 +129,37 @@ final class RestoreRun {
     double total = partitions.stream().mapToLong(each -> each.stored().bytes()).sum();
     var bytes = new LongAdder();
     Map<TopicPartition, Long> ends = new ConcurrentHashMap<>();
-    var live = new LiveTopics(created, _ -> {});
+
     var queue = new WorkQueue<>(partitions);
     queue.run(
+        target.threads(),
         () -> {
           try (Endpoint own = target.another()) {
             while (queue.next() instanceof PartitionRestore each) {
-              String topic = each.partition().topic();
-              if (!live.run(
-                  own,
-                  List.of(topic),
-                  watched ->
-                      ends.put(
-                          each.partition(),
-                          each.run(repository, watched, bytes, queue::isStopped)))) {
-                throw new ToolFailure(topic + " was deleted during the restore; run it again");
+              Endpoint watched =
+                  own.needing(List.of(requireNonNull(created.get(each.partition().topic()))));
+              try {
+                ends.put(each.partition(), each.run(repository, watched, bytes, queue::isStopped));
+              } catch (ToolFailure failure) {
+                boolean isDeleted =
+                    failure.code() == ErrorCode.BROKER_NOT_AVAILABLE
+                        || failure.code() == ErrorCode.UNKNOWN_TOPIC_ID;
+                throw isDeleted
+                    ? new ToolFailure(
+                        each.partition().topic() + " was deleted during the restore; run it again")
+                    : failure;
               }
             }
           }
         },
         () -> progress.report(bytes.sum() >> 20, "MiB restored", bytes.sum() / Math.max(1, total)));
-    return ends;
+    return OpenTransactions.of(target, created, ends.keySet(), (_, _) -> -1)
+        .end(target, ends, point.timeMs());
   }
 
   /// @return the number of groups
   long restoreOffsets(Map<TopicPartition, Long> ends, KeptGroups kept, boolean isWhole) {
-    var replay = new OffsetReplay(manifest, repository, point);
+    var replay = new StoredGroups(manifest, repository, point);
     topics.rememberIds(
         wanted.values().stream().map(Manifest.StoredTopic::definition).toList(),
         replay.groups(),
@@ -160,7 +167,7 @@ final class RestoreRun {
     rememberIdsForServices(ends);
     SqlTopics.noteStoppedQueries(replay.groups(), wanted.keySet(), report);
     return new GroupRestore(target, replay, ends, true, report)
-        .run(manifest.settings(), kept, isWhole);
+        .run(manifest.allSettings(), kept, isWhole);
   }
 
   void restoreSettings() {
@@ -203,8 +210,7 @@ final class RestoreRun {
   }
 
   private SettingsRestore settings() {
-    return new SettingsRestore(
-        target, manifest.settings(), manifest.credentials(), manifest.clusterConfigs(), report);
+    return new SettingsRestore(target, manifest.allSettings(), report);
   }
 
   private String origin(TopicDefinition topic) {

@@ -2,9 +2,13 @@ package barnabas.copy.backup;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Topology;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicSelection;
+import barnabas.copy.log.Comparison;
+import barnabas.copy.state.Points;
 import barnabas.wire.Uuid;
 import java.util.List;
 import java.util.Objects;
@@ -13,12 +17,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a cluster may add a backup to a repository, and what that backup follows. The
-/// repository's owner is the cluster that has the [ClusterMark] of the last backup. Any other needs
-/// `--full`, and begins a [Manifest#history] of its own. Owned by the command's thread.
+/// repository's owner is the cluster that still has the history of the last backup's point. Any
+/// other needs `--full`, and begins a [Manifest#history] of its own. Owned by the command's thread.
 final class Succession {
   private final Endpoint cluster;
   private final Repository repository;
-  private final ClusterMark marks;
+  private final Points points;
   private final Report report;
 
   /// The complete backups when this one began.
@@ -40,22 +44,17 @@ final class Succession {
     }
   }
 
-  Succession(Endpoint cluster, Repository repository, ClusterMark marks, Report report) {
+  Succession(Endpoint cluster, Repository repository, Points points, Report report) {
     this.cluster = cluster;
     this.repository = repository;
-    this.marks = marks;
+    this.points = points;
     this.report = report;
   }
 
   Start begin(TopicSelection selection, boolean isFull) {
-    Manifest newest;
-    boolean isForeign;
-    // An overlapping backup of the same cluster may end meanwhile, and replace the mark.
-    do {
-      ids = repository.ids();
-      newest = newest();
-      isForeign = newest != null && isForeign(newest);
-    } while (isForeign && !ids.equals(repository.ids()));
+    ids = repository.ids();
+    Manifest newest = newest();
+    boolean isForeign = newest != null && isForeign(newest);
     if (newest != null && (!isFull || selection.namesTopics())) {
       requireSameSelection(newest, selection, isFull);
     }
@@ -65,42 +64,53 @@ final class Succession {
     if (repository.unfinished() instanceof Manifest progress
         && (newest == null || progress.id().compareTo(newest.id()) > 0)) {
       requireSameCluster(progress);
-      if (!marks.lacks(progress)) {
-        return new Start(isForeign ? null : newest, progress, marks.canCheck(progress), false);
+      if (historyOf(progress) != Comparison.Result.DIFFERENT) {
+        return new Start(
+            isForeign ? null : newest,
+            progress,
+            historyOf(progress) == Comparison.Result.EQUAL,
+            false);
       }
     }
     if (newest == null) {
       return new Start(null, null, false, false);
     }
     requireSameCluster(newest);
-    // The mark of the backup before a damaged one is gone, also in the owner.
+
+    // Release 0.5 has removed the mark of the backup before a damaged one.
     if (isForeign && newest.id().equals(ids.getLast())) {
       throw notOwner(newest);
     }
-    return new Start(newest, newest, !isForeign && marks.canCheck(newest), isForeign);
+    return new Start(
+        newest, newest, !isForeign && historyOf(newest) == Comparison.Result.EQUAL, isForeign);
   }
 
-  /// Two copies of a cluster may begin their backups with the same mark. The second to end refuses.
+  /// Two copies of a cluster may both have the history of the last backup. The second to end
+  /// refuses.
   void requireNoRival() {
-    for (List<String> now; !(now = repository.ids()).equals(ids); ) {
-      boolean isNew = !now.isEmpty() && !ids.contains(now.getLast());
-      ids = now;
-      if (isNew
-          && newest() instanceof Manifest rival
-          && isForeign(rival)
-          && now.equals(repository.ids())) {
-        throw notOwner(rival);
-      }
+    List<String> before = ids;
+    ids = repository.ids();
+    if (!ids.isEmpty()
+        && !before.contains(ids.getLast())
+        && newest() instanceof Manifest rival
+        && isForeign(rival)) {
+      throw notOwner(rival);
     }
   }
 
   private boolean isForeign(Manifest manifest) {
-    return !manifest.clusterId().equals(cluster.describe().clusterId()) || marks.lacks(manifest);
+    return !manifest.clusterId().equals(cluster.describe().clusterId())
+        || historyOf(manifest) == Comparison.Result.DIFFERENT;
+  }
+
+  private Comparison.Result historyOf(Manifest manifest) {
+    return points.peek(manifest.anyMark()).history();
   }
 
   private static ToolFailure notOwner(Manifest last) {
-    return new ToolFailure(
-        "this cluster does not know the last backup, %s: its data was put back to an earlier state, or it and the cluster that made that backup are copies of one another. Nothing was added; use another destination, or give --full if this cluster's backups should follow"
+    return new CopyFailure(
+        Cause.NOT_OWNER,
+        "this cluster does not know the last backup, %s: its data was put back to an earlier state, or it and the cluster that made that backup are copies of one another. Nothing was added"
             .formatted(last.id()));
   }
 
@@ -109,13 +119,11 @@ final class Succession {
   private static void requireSameSelection(
       Manifest newest, TopicSelection selection, boolean isFull) {
     String before = Objects.requireNonNullElse(newest.selection(), "");
-    boolean narrows = selection.namesTopics() && !before.startsWith("--topics");
+    boolean narrows = selection.namesTopics() && !TopicSelection.parse(before).namesTopics();
     if (narrows || (!isFull && !before.equals(selection.text()))) {
-      throw new ToolFailure(
-          "the backups there are of %s; use another destination%s"
-              .formatted(
-                  before.isEmpty() ? "all topics" : "'" + before + "'",
-                  narrows ? " for single topics" : ", or give --full to change that"));
+      throw new CopyFailure(
+          narrows ? Cause.FEWER_TOPICS : Cause.OTHER_SELECTION,
+          "the backups there are of " + (before.isEmpty() ? "all topics" : "'" + before + "'"));
     }
   }
 
@@ -141,8 +149,8 @@ final class Succession {
         base.topics().isEmpty()
             || base.topics().stream().anyMatch(each -> ids.contains(each.definition().topicId()));
     if (!sharesTopics || !base.clusterId().equals(topology.clusterId())) {
-      throw new ToolFailure(
-          "the last backup is of another cluster, or all its topics are gone; give --full if this cluster's backups should follow it");
+      throw new CopyFailure(
+          Cause.OTHER_CLUSTER, "the last backup is of another cluster, or all its topics are gone");
     }
   }
 }

@@ -11,6 +11,7 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the visible batches of a partition's range in order. Owned by one thread.
@@ -20,7 +21,7 @@ public final class BatchStream {
 
   private static final int DECOMPRESSED_BYTES_MAX = 1 << 30;
 
-  private final Endpoint cluster;
+  private final IntSupplier fetchBytes;
   private final PartitionCursor cursor;
   private final Range range;
   private final ArrayDeque<RecordBatch> batches = new ArrayDeque<>();
@@ -36,14 +37,20 @@ public final class BatchStream {
   }
 
   public BatchStream(Endpoint cluster, TopicPartition partition, Uuid topicId, Range range) {
-    this.cluster = cluster;
-    this.range = range;
-    PartitionCursor.Source source =
+    this(
         cluster.source(
             partition,
             offset -> new CopyAdmin.Position(topicId, offset, -1),
             range.readCommitted(),
-            WAIT_MS_MAX);
+            WAIT_MS_MAX),
+        cluster::fetchBytes,
+        range);
+  }
+
+  /// From any source of batches.
+  public BatchStream(PartitionCursor.Source source, IntSupplier fetchBytes, Range range) {
+    this.fetchBytes = fetchBytes;
+    this.range = range;
     cursor = new PartitionCursor(source, range.from(), range.until());
   }
 
@@ -93,14 +100,6 @@ public final class BatchStream {
     return records.peek();
   }
 
-  /// Reads on, and tells whether compaction has removed a record.
-  public boolean findGap() throws Deleted {
-    while (!sawGap && nextBatch() != null) {
-      batches.clear();
-    }
-    return sawGap;
-  }
-
   /// Whether compaction has removed a record among those that were fetched.
   public boolean sawGap() {
     return sawGap;
@@ -112,7 +111,7 @@ public final class BatchStream {
 
   private @Nullable RecordBatch nextBatch() throws Deleted {
     while (batches.isEmpty() && cursor.hasNext()) {
-      CheckedBatches fetched = cursor.next(cluster.fetchBytes());
+      CheckedBatches fetched = cursor.next(fetchBytes.getAsInt());
       if (fetched.response().isOutOfRange()) {
         throw new Deleted();
       }

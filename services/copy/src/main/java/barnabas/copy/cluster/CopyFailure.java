@@ -22,4 +22,13 @@ public final class CopyFailure extends ToolFailure {
   public Cause kind() {
     return kind;
   }
+
+  @Override
+  public int exitCode() {
+    return kind == Cause.SAME_CLUSTER
+            || kind == Cause.INVALID_CONFIG
+            || kind == Cause.INVALID_REPLICATION_FACTOR
+        ? USAGE
+        : REFUSED;
+  }
 }

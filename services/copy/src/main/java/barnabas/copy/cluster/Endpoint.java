@@ -10,18 +10,17 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.ClientSettings;
 import barnabas.client.ClusterAdmin;
+import barnabas.client.ConfigAdmin;
 import barnabas.client.CopyAdmin;
 import barnabas.client.ProducerSettings;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
-import barnabas.client.UserAdmin;
 import barnabas.sockets.ProcessHeap;
+import barnabas.wire.DescribeClusterResponse;
+import barnabas.wire.DescribeConfigsResponse;
 import barnabas.wire.DescribeLogDirsResponse;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.ImportCredentialsRequest;
-import barnabas.wire.ImportCredentialsRequest.ImportedCredential;
-import barnabas.wire.ImportCredentialsResponse;
 import barnabas.wire.ImportRecordsResponse;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import barnabas.wire.ListGroupsResponse;
@@ -53,18 +52,19 @@ public final class Endpoint implements AutoCloseable {
   /// Linux's usual limit. A connection carries no more in one round trip.
   private static final int SEND_BUFFER_BYTES = 4 << 20;
 
+  private static final byte DEFAULT_CONFIG = 5;
   private static final int SLOW_MS = 10_000;
   private static final int LOG_DIRS_WAIT_MS = 5_000;
   private static final int FETCH_WAIT_MS = 200;
   private static final int DELAYS_PER_CHECK = 10;
   private static final int REQUESTS_AT_ONCE = 50;
   private static final int TOPICS_PER_REQUEST = 200;
-  private static final int CREDENTIALS_PER_REQUEST = 1_000;
 
   /// Opens further connections.
   private final Supplier<BlockingAdmin> further;
 
   private final String label;
+  private final int threads;
   private final BlockingAdmin admin;
   private final Consumer<String> warnings;
   private final AtomicLong fetches = new AtomicLong();
@@ -80,7 +80,9 @@ public final class Endpoint implements AutoCloseable {
       BlockingAdmin admin,
       Consumer<String> warnings,
       @Nullable Watch watch,
-      FetchSize fetchSize) {
+      FetchSize fetchSize,
+      int threads) {
+    this.threads = threads;
     this.fetchSize = fetchSize;
     this.watch = watch;
     this.warnings = warnings;
@@ -98,12 +100,13 @@ public final class Endpoint implements AutoCloseable {
       Supplier<BlockingAdmin> further,
       String label,
       Consumer<String> warnings) {
-    this(further, label, first, warnings, null, newFetchSize());
+    this(further, label, first, warnings, null, newFetchSize(), WorkQueue.THREADS);
   }
 
-  /// Over the clients of a supplier, which may run on a simulated network.
+  /// Over the clients of a supplier, for a single thread. They may run on a simulated network.
   public static Endpoint over(Supplier<BlockingAdmin> clients, String label) {
-    return new Endpoint(wantingAll(clients.get()), clients, label, _ -> {});
+    return new Endpoint(
+        clients, label, wantingAll(clients.get()), _ -> {}, null, newFetchSize(), 1);
   }
 
   /// Whether waiting may help.
@@ -111,9 +114,20 @@ public final class Endpoint implements AutoCloseable {
     return failure.code().retriable() || failure.code() == ErrorCode.BROKER_NOT_AVAILABLE;
   }
 
+  /// The message of a failure that concerns one item, so that the others can go on.
+  ///
+  /// @throws ToolFailure the same one, if it is temporary or the command is fenced
+  public static String lastingRefusal(ToolFailure failure) {
+    if (isTemporary(failure) || failure.code() == ErrorCode.PRODUCER_FENCED) {
+      throw failure;
+    }
+    return String.valueOf(failure.getMessage());
+  }
+
   /// The same cluster with further connections, since those of one client serve requests in order.
   public Endpoint another() {
-    return new Endpoint(further, label, wantingAll(further.get()), warnings, null, newFetchSize());
+    return new Endpoint(
+        further, label, wantingAll(further.get()), warnings, null, newFetchSize(), threads);
   }
 
   /// Otherwise each further topic would request the metadata of all earlier ones.
@@ -131,23 +145,51 @@ public final class Endpoint implements AutoCloseable {
   ///
   /// @param isInVain runs on the client's thread
   public Endpoint abandoningIf(List<String> topics, Predicate<Topology> isInVain) {
-    return new Endpoint(further, label, admin, warnings, new Watch(topics, isInVain), fetchSize);
+    return new Endpoint(
+        further, label, admin, warnings, new Watch(topics, isInVain), fetchSize, threads);
+  }
+
+  /// A view whose calls fail once one of these topics is deleted, instead of waiting for a leader.
+  public Endpoint needing(Collection<TopicDefinition> topics) {
+    return abandoningIf(
+        topics.stream().map(TopicDefinition::name).toList(),
+        cluster ->
+            topics.stream()
+                .anyMatch(
+                    each ->
+                        !(cluster.topic(each.name()) instanceof Topology.Topic now)
+                            || now.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+                            || !(now.id().isZero() || now.id().equals(each.topicId()))));
+  }
+
+  /// How many threads may work with [#another] endpoint at once.
+  public int threads() {
+    return threads;
   }
 
   public <R> R ask(BiConsumer<Admin, Reply<R>> question) {
-    try {
-      return admin.probe(
-          watch == null ? question : admin.abandonedIf(watch.topics, watch.isInVain, question),
-          SLOW_MS,
-          trouble ->
-              warnings.accept(
-                  label
-                      + "waiting for the brokers; "
-                      + Objects.requireNonNullElse(
-                          trouble, "a disk may be full, or a partition without a leader")));
-    } catch (ToolFailure failure) {
-      throw new ToolFailure(failure.code(), label + failure.getMessage());
-    }
+    return begin(question).get();
+  }
+
+  /// Sends a request. The result waits for the response.
+  private <R> Supplier<R> begin(BiConsumer<Admin, Reply<R>> question) {
+    Supplier<R> response =
+        admin.begin(
+            watch == null ? question : admin.abandonedIf(watch.topics, watch.isInVain, question),
+            SLOW_MS,
+            trouble ->
+                warnings.accept(
+                    label
+                        + "waiting for the brokers; "
+                        + Objects.requireNonNullElse(
+                            trouble, "a disk may be full, or a partition without a leader")));
+    return () -> {
+      try {
+        return response.get();
+      } catch (ToolFailure failure) {
+        throw new ToolFailure(failure.code(), label + failure.getMessage());
+      }
+    };
   }
 
   /// Sends requests without waiting for each response, so that many share a round trip.
@@ -185,9 +227,29 @@ public final class Endpoint implements AutoCloseable {
     }
   }
 
+  /// The configs that are set for a broker, or for all.
+  public SortedMap<String, String> configs(ConfigAdmin.Resource resource) {
+    DescribeConfigsResponse.DescribeConfigsResult found =
+        ask((one, reply) -> one.configs().describe(resource, reply));
+    SortedMap<String, String> configs = new TreeMap<>();
+    for (var config : found.configs()) {
+      if (config.configSource() != DEFAULT_CONFIG && config.value() instanceof String value) {
+        configs.put(config.name(), value);
+      }
+    }
+    return configs;
+  }
+
   /// The brokers and all topics.
   public Topology describe() {
     return ask((one, reply) -> one.describe(null, reply));
+  }
+
+  /// The registered brokers. One that is down gets its replicas when it returns.
+  public int brokerCount() {
+    return this.<DescribeClusterResponse>ask((one, reply) -> new ClusterAdmin(one).brokers(reply))
+        .brokers()
+        .size();
   }
 
   /// Fails if a wanted topic is hidden from the user.
@@ -196,9 +258,8 @@ public final class Endpoint implements AutoCloseable {
   public void requireVisible(String user, Predicate<String> wanted) {
     List<String> hidden = hiddenTopics(wanted);
     if (!hidden.isEmpty()) {
-      throw new ToolFailure(
-          "%s may not read %s; allow that, or give --exclude or --topics"
-              .formatted(user, Names.list(hidden)));
+      throw new CopyFailure(
+          Cause.HIDDEN_TOPICS, "%s may not read %s".formatted(user, Names.list(hidden)));
     }
   }
 
@@ -322,8 +383,19 @@ public final class Endpoint implements AutoCloseable {
 
   /// @return the partitions' end offsets, which are committed
   public SortedMap<TopicPartition, Long> append(Map<TopicPartition, CopyAdmin.Batches> batches) {
-    SortedMap<TopicPartition, ImportRecordsResponse.ImportResult> results =
-        ask((one, reply) -> new CopyAdmin(one).append(batches, reply));
+    return beginAppend(batches).get();
+  }
+
+  /// The same, but the wait is left to the result.
+  public Supplier<SortedMap<TopicPartition, Long>> beginAppend(
+      Map<TopicPartition, CopyAdmin.Batches> batches) {
+    Supplier<SortedMap<TopicPartition, ImportRecordsResponse.ImportResult>> results =
+        begin((one, reply) -> new CopyAdmin(one).append(batches, reply));
+    return () -> endsIn(results.get());
+  }
+
+  private SortedMap<TopicPartition, Long> endsIn(
+      SortedMap<TopicPartition, ImportRecordsResponse.ImportResult> results) {
     SortedMap<TopicPartition, Long> ends = new TreeMap<>();
     results.forEach(
         (partition, result) -> {
@@ -338,11 +410,9 @@ public final class Endpoint implements AutoCloseable {
     return ends;
   }
 
-  public void importCredentials(List<ImportedCredential> all) {
-    for (var part : all.stream().gather(Gatherers.windowFixed(CREDENTIALS_PER_REQUEST)).toList()) {
-      this.<ImportCredentialsResponse>ask(
-          (one, reply) -> new UserAdmin(one).restore(new ImportCredentialsRequest(part), reply));
-    }
+  /// Begins the messages about this cluster.
+  public String label() {
+    return label;
   }
 
   public long wallMs() {
@@ -388,17 +458,16 @@ public final class Endpoint implements AutoCloseable {
   /// only its activity tells a missing object from a slow store.
   ///
   /// @param count of fetches in a row without records
-  private void explainDelay(TopicPartition partition, long offset, int count) {
+  public void explainDelay(TopicPartition partition, long offset, int count) {
     if (count % DELAYS_PER_CHECK == 0
         && new Activity(admin, describe().brokers().keySet()).remoteDamage(partition)
             instanceof String damage) {
-      throw new ToolFailure(
-          "%s%s can't be read from offset %d: %s; './barnabas doctor' has the remedies"
-              .formatted(label, partition, offset, damage));
+      throw new CopyFailure(
+          Cause.REMOTE_DAMAGE,
+          "%s%s can't be read from offset %d: %s".formatted(label, partition, offset, damage));
     } else if (count == SLOW_MS / FETCH_WAIT_MS) {
       warnings.accept(
-          "%swaiting for offset %d of %s from remote storage; './barnabas doctor' tests the store"
-              .formatted(label, offset, partition));
+          "%swaiting for offset %d of %s from remote storage".formatted(label, offset, partition));
     }
   }
 

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// A topic without its records. A backup stores the components by their names.
 ///
@@ -137,10 +138,11 @@ public record TopicDefinition(
     return FormerIds.parse(config(TopicSettings.FORMER_IDS));
   }
 
-  /// The same with another name, and some configs replaced.
-  public TopicDefinition changed(String newName, Map<String, String> overrides) {
+  /// The same with another name, and some configs replaced; null deletes a value.
+  public TopicDefinition changed(
+      String newName, Map<String, ? extends @Nullable String> overrides) {
     SortedMap<String, String> changed = new TreeMap<>(configs);
-    changed.putAll(overrides);
+    overrides.forEach((key, value) -> changed.compute(key, (_, _) -> value));
     return new TopicDefinition(newName, id, partitionCount, replicationFactor, changed, inherited);
   }
 
@@ -183,17 +185,35 @@ public record TopicDefinition(
       }
     }
     splitTimestampLimit(configs, inherited);
-    inherited.keySet().removeIf(key -> key.startsWith("local.") && !isTiered(configs));
     // A partition that is being reassigned has more.
     int replicas =
         topic.partitions().stream().mapToInt(each -> each.replicas().size()).min().orElse(1);
     return new TopicDefinition(
-        topic.name(),
-        topic.id().toString(),
-        topic.partitions().size(),
-        replicas <= 1 && topology.brokers().size() == 1 ? -1 : replicas,
+            topic.name(),
+            topic.id().toString(),
+            topic.partitions().size(),
+            replicas,
+            configs,
+            inherited)
+        .inClusterOf(topology.brokers().size());
+  }
+
+  /// The same without the values that its cluster has not chosen or does not use.
+  public TopicDefinition inClusterOf(int brokerCount) {
+    SortedMap<String, String> used = new TreeMap<>(inherited);
+    used.keySet()
+        .removeIf(
+            key ->
+                !INHERITED_KEYS.contains(key)
+                    || configs.containsKey(key)
+                    || (key.startsWith("local.") && !isTiered()));
+    return new TopicDefinition(
+        name,
+        id,
+        partitionCount,
+        replicationFactor <= 1 && brokerCount == 1 ? -1 : replicationFactor,
         configs,
-        inherited);
+        used);
   }
 
   /// The names of those whose import or restore is not finished.

@@ -52,13 +52,15 @@ public final class WorkQueue<T> {
 
   /// Runs `worker` on each thread, and waits until all have returned.
   ///
-  /// @param tick runs on the calling thread meanwhile, several times a second
+  /// @param threadsMax 1 runs it on the calling thread, as the simulator needs
+  /// @param tick runs on the calling thread first, and then several times a second
   /// @throws RuntimeException the first one of a worker or of `tick`
-  public void run(Runnable worker, Runnable tick) {
-    run(THREADS, worker, tick);
-  }
-
-  private void run(int threadsMax, Runnable worker, Runnable tick) {
+  public void run(int threadsMax, Runnable worker, Runnable tick) {
+    tick.run();
+    if (threadsMax == 1) {
+      worker.run();
+      return;
+    }
     List<Thread> threads =
         IntStream.range(0, Math.min(threadsMax, items.size()))
             .mapToObj(

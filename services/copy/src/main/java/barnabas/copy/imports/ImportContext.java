@@ -5,10 +5,11 @@ import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicSelection;
 import barnabas.copy.state.AclCheck;
-import barnabas.copy.state.ClusterSettings;
 import barnabas.copy.state.DefaultAccess;
 import barnabas.copy.state.SchemaCopy;
 import barnabas.copy.state.SchemaTopic;
+import barnabas.copy.state.Settings;
+import barnabas.copy.state.SettingsAdmin;
 import barnabas.copy.state.TargetTopics;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.schemas.store.SchemaRecords;
@@ -73,8 +74,8 @@ public record ImportContext(
 
   /// Refuses if users could read copies that they can't read at the source.
   public void requireAcls(ImportPlan plan, AclCheck acls) {
-    ClusterSettings original =
-        ClusterSettings.aclsOnly(source, denied -> acls.refuse("the source's " + denied));
+    Settings original =
+        new SettingsAdmin(source).acls(denied -> acls.refuse("the source's " + denied));
     Map<String, String> withoutAcls = new TreeMap<>();
     if (selection.namesTopics()) {
       plan.sources().keySet().forEach(name -> withoutAcls.put(name, name));

@@ -6,11 +6,14 @@ import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
-import barnabas.copy.log.PartitionComparison;
+import barnabas.copy.log.Comparison;
+import barnabas.copy.log.Histories;
 import barnabas.copy.state.AclCheck;
 import barnabas.copy.state.ExpiredRecords;
 import barnabas.copy.state.GroupOffsets;
@@ -44,7 +47,7 @@ public record ImportFinish(
       if (before.importing().isEmpty()) {
         throw new ToolFailure("no topic is being imported from this source");
       } else if (!before.conflicts().isEmpty()) {
-        throw new ToolFailure(before.conflictMessage());
+        throw new CopyFailure(Cause.CONFLICTING_TOPICS, before.conflictMessage());
       }
       requireAllBegun(context, before);
       context.requireAcls(before, acls);
@@ -102,8 +105,9 @@ public record ImportFinish(
   private static void requireNoGap(ImportContext context, ImportPlan plan) {
     Endpoint source = context.source();
     if (!source.denied(List.of(InternalTopic.CONSUMER_OFFSETS.topicName())).isEmpty()) {
-      throw new ToolFailure(
-          "the source's user may not describe __consumer_offsets, so groups may be missing here; grant that, or give --allow-incomplete");
+      throw new CopyFailure(
+          Cause.HIDDEN_GROUPS,
+          "the source's user may not describe __consumer_offsets, so groups may be missing here");
     }
     List<TopicPartition> partitions = TopicDefinition.partitionsOf(plan.sources().values());
     partitions =
@@ -122,8 +126,9 @@ public record ImportFinish(
             .map(Map.Entry::getKey)
             .toList();
     if (!overtaken.isEmpty()) {
-      throw new ToolFailure(
-          "the source has deleted records of %s before they were copied; --allow-incomplete finishes without them"
+      throw new CopyFailure(
+          Cause.DELETED_AT_SOURCE,
+          "the source has deleted records of %s before they were copied"
               .formatted(Names.list(overtaken)));
     }
   }
@@ -158,9 +163,8 @@ public record ImportFinish(
     List<String> notBegun =
         plan.sources().keySet().stream().filter(name -> !plan.targets().containsKey(name)).toList();
     if (!notBegun.isEmpty()) {
-      throw new ToolFailure(
-          "no import has begun %s; import them, or give --topics or --exclude"
-              .formatted(Names.list(notBegun)));
+      throw new CopyFailure(
+          Cause.NOT_IMPORTED, "no import has begun %s".formatted(Names.list(notBegun)));
     }
     List<String> others =
         plan.takenWithoutSchemas().values().stream()
@@ -170,9 +174,9 @@ public record ImportFinish(
             .map(TopicDefinition::name)
             .toList();
     if (!others.isEmpty()) {
-      throw new ToolFailure(
-          "the topics %s exist here, but lack records of the source; delete them here and import again, or give --exclude"
-              .formatted(Names.list(others)));
+      throw new CopyFailure(
+          Cause.OTHER_RECORDS,
+          "the topics %s exist here, but lack records of the source".formatted(Names.list(others)));
     }
   }
 
@@ -182,18 +186,21 @@ public record ImportFinish(
     if (copy.partitionCount() < original.partitionCount()) {
       return false;
     }
-    Endpoint source = context.source();
-    Map<TopicPartition, Long> starts = source.startOffsets(original.partitions());
-    Map<TopicPartition, Long> ends = source.endOffsets(original.partitions());
     Map<TopicPartition, Long> endsHere = context.target().endOffsets(original.partitions());
-    return ends.entrySet().stream()
-        .allMatch(
-            end ->
-                requireNonNull(endsHere.get(end.getKey())) >= end.getValue()
-                    && new PartitionComparison(
-                                source, context.target(), end.getKey(), original, copy)
-                            .ofLastRecords(requireNonNull(starts.get(end.getKey())), end.getValue())
-                        == null);
+    Map<TopicPartition, Histories.Tail> tails = new TreeMap<>();
+    context
+        .source()
+        .endOffsets(original.partitions())
+        .forEach((partition, end) -> tails.put(partition, new Histories.Tail(0, end)));
+    return tails.entrySet().stream()
+            .allMatch(each -> requireNonNull(endsHere.get(each.getKey())) >= each.getValue().end())
+        && Histories.compare(
+                new Histories.Side(context.source(), Map.of(original.name(), original)),
+                new Histories.Side(context.target(), Map.of(copy.name(), copy)),
+                tails)
+            .values()
+            .stream()
+            .allMatch(Comparison::isEqual);
   }
 
   /// Kafka's protocol tells how many records after a queue's start offset are finished, but not
@@ -217,8 +224,9 @@ public record ImportFinish(
       }
     }
     if (!repeating.isEmpty()) {
-      throw new ToolFailure(
-          "these queues may have finished records after unfinished ones, which would be delivered again: %s; let them reach a lag of 0, or give --allow-redelivery"
+      throw new CopyFailure(
+          Cause.REDELIVERY,
+          "these queues may have finished records after unfinished ones, which would be delivered again: %s"
               .formatted(Names.list(repeating)));
     }
   }
@@ -259,8 +267,9 @@ public record ImportFinish(
     List<String> active =
         GroupOffsets.runningIn(context.source()).stream().filter(reading::contains).toList();
     if (!active.isEmpty() && !allowsRepeats) {
-      throw new ToolFailure(
-          "the groups %s still run at the source; what they commit there from now on, they will read again here; stop them, or give --allow-repeats"
+      throw new CopyFailure(
+          Cause.GROUPS_AT_SOURCE,
+          "the groups %s still run at the source; what they commit there from now on, they will read again here"
               .formatted(Names.list(active)));
     }
   }

@@ -1,6 +1,7 @@
 package barnabas.copy.imports;
 
 import barnabas.client.Topology;
+import barnabas.copy.cluster.Cause;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
@@ -89,12 +90,12 @@ public record ImportPlan(
               .formatted(Names.list(existing)));
     }
     if (!conflicts.isEmpty()) {
-      report.note(conflictMessage());
+      report.note(Cause.CONFLICTING_TOPICS, conflictMessage());
     }
   }
 
   String conflictMessage() {
-    return "not copied: %s, since the source has recreated them, or they come from elsewhere; delete them here, or give --exclude"
+    return "not copied: %s, since the source has recreated them, or they come from elsewhere"
         .formatted(Names.list(conflicts));
   }
 }

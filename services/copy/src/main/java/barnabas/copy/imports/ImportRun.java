@@ -7,16 +7,22 @@ import barnabas.admin.text.Progress;
 import barnabas.admin.text.Sizes;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.Cause;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.cluster.WorkQueue;
-import barnabas.copy.log.PartitionComparison;
-import barnabas.copy.state.ClusterSettings;
+import barnabas.copy.log.Histories;
+import barnabas.copy.log.LogCopy;
+import barnabas.copy.log.LogView;
+import barnabas.copy.log.PartitionFollower;
 import barnabas.copy.state.GroupOffsets;
+import barnabas.copy.state.Settings;
+import barnabas.copy.state.SettingsAdmin;
+import barnabas.metadata.schema.Event;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.TakeStandbyPointResponse.PointPartition;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,33 +30,35 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
-/// Imports from a running cluster, in rounds: each updates the topics, then copies records while it
-/// updates groups and settings. Owned by the command's thread.
+/// Imports from a running cluster, in rounds: each updates the topics, and then copies records,
+/// groups and settings. Owned by the command's thread.
 ///
 /// The target's logs are the only record of the progress (ADR 28). So a failed round is simply
 /// followed by another, and several runs may work at once.
 public final class ImportRun implements AutoCloseable {
-  private static final long ROUND_NANOS = 10_000_000_000L;
+  private static final long ROUND_MS = 10_000;
+  private static final long IDLE_MS = 200;
   private static final long RETRY_MS = 1_000;
 
   private final ImportContext context;
-  private final Set<String> onceCompacted = ConcurrentHashMap.newKeySet();
+
   private final Endpoint source;
   private final Endpoint target;
   private final Report report;
   private final OffsetCopier offsets;
   private final LongAdder copiedBytes = new LongAdder();
-  private final List<RecordCopier> copiers = new ArrayList<>();
-  private final SortedMap<TopicPartition, PartitionCopy> copies = new TreeMap<>();
+  private final List<ImportLane> lanes = new ArrayList<>();
+  private final SortedMap<TopicPartition, ImportLane.Partition> copies = new TreeMap<>();
   private final Set<String> imported = new HashSet<>();
-  private ClusterSettings settings = ClusterSettings.NONE;
+  private Settings settings = Settings.NONE;
   private List<GroupOffsets> groups = List.of();
+  private Histories.Side originals;
+  private Histories.Side here;
   private String lastFailure = "";
   private String lastStatus = "";
 
@@ -60,6 +68,8 @@ public final class ImportRun implements AutoCloseable {
     target = context.target();
     report = context.report();
     offsets = new OffsetCopier(source, target, report);
+    originals = new Histories.Side(source, Map.of());
+    here = new Histories.Side(target, Map.of());
   }
 
   /// Follows the source until no topic is being imported any more.
@@ -83,7 +93,7 @@ public final class ImportRun implements AutoCloseable {
   /// The offsets up to which the partitions are copied.
   SortedMap<TopicPartition, Long> copiedOffsets() {
     SortedMap<TopicPartition, Long> ends = new TreeMap<>();
-    copies.forEach((partition, copy) -> ends.put(partition, copy.copiedOffset));
+    copies.forEach((partition, copy) -> ends.put(partition, copy.follower.endOffset()));
     return ends;
   }
 
@@ -100,7 +110,8 @@ public final class ImportRun implements AutoCloseable {
   public String status() {
     long behind =
         copies.values().stream()
-            .mapToLong(copy -> Math.max(0, copy.sourceEndOffset - copy.copiedOffset))
+            .mapToLong(
+                copy -> Math.max(0, copy.follower.goal().endOffset() - copy.follower.endOffset()))
             .sum();
     return "%s copied in %s; %s"
         .formatted(
@@ -111,7 +122,7 @@ public final class ImportRun implements AutoCloseable {
 
   @Override
   public void close() {
-    copiers.forEach(RecordCopier::close);
+    lanes.forEach(ImportLane::close);
   }
 
   private boolean retrying(BooleanSupplier round) {
@@ -130,10 +141,9 @@ public final class ImportRun implements AutoCloseable {
         if (!message.equals(lastFailure) && Endpoint.isTemporary(failure)) {
           boolean isOfTopic = failure.code() == ErrorCode.LEADER_NOT_AVAILABLE;
           report.note(
-              "%s; retrying%s"
-                  .formatted(
-                      message,
-                      isOfTopic ? ", and all topics wait unless you --exclude this one" : ""));
+              isOfTopic
+                  ? report.explain(Cause.TOPIC_UNAVAILABLE, message)
+                  : message + "; retrying");
         } else if (message.equals(lastFailure) && !Endpoint.isTemporary(failure)) {
           throw failure;
         }
@@ -157,22 +167,19 @@ public final class ImportRun implements AutoCloseable {
     if (copies.isEmpty()) {
       return false;
     }
-    Map<TopicPartition, Long> ends = source.endOffsets(copies.keySet());
-    ends.forEach((partition, end) -> requireNonNull(copies.get(partition)).sourceEndOffset = end);
-
-    if (isLast) {
-      copyRecords(() -> {}, () -> hasReached(ends));
+    Map<TopicPartition, Long> starts = source.startOffsets(copies.keySet());
+    long endMs = source.monotonicMs() + ROUND_MS;
+    BooleanSupplier isOver = () -> !isLast && source.monotonicMs() > endMs;
+    try (Progress progress = report.progress()) {
+      copyRecords(starts, isOver, progress);
       copySettings();
-    } else {
-      long beganNanos = System.nanoTime();
-      copyRecords(this::copySettings, () -> System.nanoTime() - beganNanos > ROUND_NANOS);
+      while (!isLast && !isOver.getAsBoolean()) {
+        if (!copyRecords(starts, isOver, progress)) {
+          source.pause(IDLE_MS);
+        }
+      }
     }
     return true;
-  }
-
-  private boolean hasReached(Map<TopicPartition, Long> ends) {
-    return copies.values().stream()
-        .allMatch(copy -> copy.copiedOffset >= requireNonNull(ends.get(copy.partition)));
   }
 
   /// Continues new partitions where the target's logs end.
@@ -181,113 +188,91 @@ public final class ImportRun implements AutoCloseable {
     copies
         .values()
         .removeIf(
-            copy ->
-                !(targets.get(copy.partition.topic()) instanceof TopicDefinition topic
-                    && topic.topicId().equals(copy.targetId)));
+            each ->
+                !(targets.get(each.copy.name()) instanceof TopicDefinition topic
+                    && topic.id().equals(each.copy.id())));
     List<TopicPartition> added =
         TopicDefinition.partitionsOf(sources.values()).stream()
             .filter(partition -> !copies.containsKey(partition))
             .toList();
     Map<TopicPartition, Long> sourceStarts = source.startOffsets(added);
-    Map<TopicPartition, Long> targetStarts = target.startOffsets(added);
-    Map<TopicPartition, Long> targetEnds = target.endOffsets(added);
-    Map<TopicPartition, Long> sourceEnds = source.endOffsets(added);
-    for (TopicPartition partition : added) {
-      TopicDefinition from = requireNonNull(sources.get(partition.topic()));
-      TopicDefinition to = requireNonNull(targets.get(partition.topic()));
-      long end = requireNonNull(targetEnds.get(partition));
-      if (end > requireNonNull(sourceEnds.get(partition))) {
-        throw PartitionCopy.diverged(partition, "it ends at offset " + sourceEnds.get(partition));
-      }
-      if (requireNonNull(targetStarts.get(partition))
-          > requireNonNull(sourceStarts.get(partition))) {
-        report.note(partition + ": the source has first records that are deleted here");
-      }
-      long start =
-          Math.max(
-              requireNonNull(sourceStarts.get(partition)),
-              requireNonNull(targetStarts.get(partition)));
-      boolean hasGaps =
-          from.hasPolicy("compact")
-              || to.hasPolicy("compact")
-              || onceCompacted.contains(partition.topic());
-      String difference =
-          new PartitionComparison(source, target, partition, from, to)
-              .beforeContinuing(
-                  start, end, hasGaps ? requireNonNull(sourceEnds.get(partition)) : end);
-      if (difference != null) {
-        throw PartitionCopy.diverged(partition, difference);
-      }
-      copies.put(
-          partition,
-          new PartitionCopy(
-              partition,
-              from.topicId(),
-              to.topicId(),
-              end,
-              hasGaps || start >= end ? () -> {} : () -> compareAgain(partition)));
-    }
+    LogView.of(target, targets, added)
+        .forEach(
+            (partition, log) -> {
+              if (log.startOffset() > requireNonNull(sourceStarts.get(partition))) {
+                report.note(partition + ": the source has first records that are deleted here");
+              }
+              TopicDefinition original = requireNonNull(sources.get(partition.topic()));
+              var follower =
+                  new PartitionFollower(
+                      partition,
+                      original.topicId(),
+                      log.startOffset(),
+                      log.endOffset(),
+                      PartitionFollower.Proof.NONE);
+              copies.put(
+                  partition,
+                  new ImportLane.Partition(
+                      follower,
+                      original,
+                      requireNonNull(targets.get(partition.topic())),
+                      log.endOffset() > log.startOffset()));
+            });
+    originals = new Histories.Side(source, sources);
+    here = new Histories.Side(target, targets);
   }
 
-  /// Interrupts the copy of a topic that turns out to have been compacted.
-  private void compareAgain(TopicPartition partition) {
-    onceCompacted.add(partition.topic());
-    throw new ToolFailure(
-        ErrorCode.OFFSET_NOT_AVAILABLE,
-        partition + " was compacted at the source, so its keys are compared first");
-  }
-
-  /// @param meanwhile runs once, on this thread
-  private void copyRecords(Runnable meanwhile, BooleanSupplier isDone) {
-    List<Lane> lanes = new ArrayList<>();
-    int next = 0;
-    for (PartitionCopy copy : copies.values()) {
-      int index = next++ % WorkQueue.THREADS;
-      if (index == copiers.size()) {
-        copiers.add(new RecordCopier(source, target, context.schemas(), report, copiedBytes));
-      }
-      if (index == lanes.size()) {
-        lanes.add(new Lane(copiers.get(index), new HashMap<>()));
-      }
-      lanes.get(index).copies.put(copy.partition, copy);
+  /// Copies up to the source's present ends.
+  ///
+  /// @return whether there was anything to copy
+  private boolean copyRecords(
+      Map<TopicPartition, Long> starts, BooleanSupplier isOver, Progress progress) {
+    // Kafka's leader epochs may be used twice, so they prove nothing. Each fetch still checks the
+    // last one.
+    source
+        .endOffsets(copies.keySet())
+        .forEach(
+            (partition, end) ->
+                requireNonNull(copies.get(partition))
+                    .follower
+                    .aim(
+                        new PointPartition(
+                            requireNonNull(starts.get(partition)), end, 0, Integer.MAX_VALUE, 0)));
+    List<PartitionFollower> followers =
+        copies.values().stream().map(each -> each.follower).toList();
+    Histories.verify(source, followers, tails -> Histories.compare(originals, here, tails));
+    followers.forEach(each -> ImportLane.require(each.partition, each.fault()));
+    boolean hasWork = followers.stream().anyMatch(PartitionFollower::wantsRecords);
+    List<List<PartitionFollower>> parts = LogCopy.lanes(source, followers);
+    while (lanes.size() < parts.size()) {
+      lanes.add(new ImportLane(context, copiedBytes));
     }
-    var queue = new WorkQueue<>(lanes);
-    var begun = new AtomicBoolean();
-    try (Progress progress = report.progress()) {
-      queue.run(
-          () -> {
-            if (queue.next() instanceof Lane lane) {
-              lane.copier.follow(lane.copies, queue::isStopped);
-            }
-          },
-          () -> {
-            if (!begun.getAndSet(true)) {
-              meanwhile.run();
-            } else if (isDone.getAsBoolean()) {
-              queue.stop();
-            } else if (progress.due()) {
-              progress.show(status());
-            }
-          });
-    }
+    var queue = new WorkQueue<>(IntStream.range(0, parts.size()).boxed().toList());
+    queue.run(
+        source.threads(),
+        () -> {
+          while (queue.next() instanceof Integer lane) {
+            lanes
+                .get(lane)
+                .copy(parts.get(lane), copies, () -> queue.isStopped() || isOver.getAsBoolean());
+          }
+        },
+        () -> progress.report(copiedBytes.sum() >> 20, "MiB copied", -1));
+    return hasWork;
   }
 
   /// ACLs, quotas and group configs belong to the whole cluster, so single topics leave them out.
   private void copySettings() {
     if (!context.selection().namesTopics()) {
       List<String> denied = new ArrayList<>();
-      ClusterSettings present = ClusterSettings.of(source, denied::add);
+      Settings present = new SettingsAdmin(source).read(denied::add);
       denied.forEach(line -> report.note("not copied: " + line));
-      ClusterSettings.Refusals refusals = (message, _) -> report.note(message);
-      present.without(settings).addTo(target, refusals);
       // Settings that can't be read are not deleted ones.
-      if (denied.isEmpty()) {
-        settings.without(present).withoutKeysOf(present).removeFrom(target, refusals);
-        settings = present;
-      }
+      List<Event> changes =
+          denied.isEmpty() ? present.changesFrom(settings) : present.without(settings).all();
+      new SettingsAdmin(target).apply(changes).forEach(each -> report.note(each.toString()));
+      settings = denied.isEmpty() ? present : settings;
     }
     groups = offsets.copy(this::copiedOffsets);
   }
-
-  private record Lane(RecordCopier copier, Map<TopicPartition, PartitionCopy> copies) {}
 }

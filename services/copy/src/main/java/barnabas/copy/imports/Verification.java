@@ -7,12 +7,16 @@ import barnabas.admin.text.Progress;
 import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Interruption;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.cluster.WorkQueue;
-import barnabas.copy.log.PartitionComparison;
-import barnabas.copy.state.ClusterSettings;
+import barnabas.copy.log.Comparison;
+import barnabas.copy.log.LogView;
+import barnabas.copy.log.RecordComparison;
 import barnabas.copy.state.GroupOffsets;
 import barnabas.copy.state.KeptGroups;
+import barnabas.copy.state.Settings;
+import barnabas.copy.state.SettingsAdmin;
 import java.util.List;
 import java.util.Queue;
 import java.util.SortedMap;
@@ -92,6 +96,7 @@ public final class Verification {
     var queue = new WorkQueue<>(partitions);
     try (Progress progress = context.report().progress()) {
       queue.run(
+          context.source().threads(),
           () -> {
             try (Endpoint source = context.source().another();
                 Endpoint target = context.target().another()) {
@@ -105,17 +110,38 @@ public final class Verification {
   }
 
   private void compareRecords(Endpoint source, Endpoint target, TopicPartition partition) {
-    String difference =
-        new PartitionComparison(
-                source,
-                target,
-                partition,
-                requireNonNull(topics.get(partition.topic())),
-                requireNonNull(plan.targets().get(partition.topic())))
-            .ofAll(records);
-    if (difference != null) {
-      differences.add(partition + ": " + difference);
+    try {
+      String difference = differenceIn(source, target, partition);
+      if (!difference.isEmpty()) {
+        differences.add(partition + ": " + difference);
+      }
+    } catch (Interruption _) {
+      // Retention has deleted records meanwhile.
+      compareRecords(source, target, partition);
     }
+  }
+
+  /// The first difference among the committed records; empty if there is none.
+  private String differenceIn(Endpoint source, Endpoint target, TopicPartition partition) {
+    TopicDefinition copy = requireNonNull(plan.targets().get(partition.topic()));
+    LogView here = LogView.of(target, copy, partition);
+    LogView there = LogView.of(source, requireNonNull(topics.get(partition.topic())), partition);
+    var comparison = new RecordComparison(there, here);
+    Comparison result = comparison.ofAll(Math.min(here.stableOffset(), there.stableOffset()));
+    records.add(comparison.recordCount());
+    if (!result.isEqual()) {
+      return result.reason();
+    } else if (here.startOffset() > there.startOffset()) {
+      return "offsets %d to %d are deleted here"
+          .formatted(there.startOffset(), here.startOffset() - 1);
+    } else if (here.stableOffset() < there.stableOffset()) {
+      return "offsets %d to %d are not copied yet"
+          .formatted(here.stableOffset(), there.stableOffset() - 1);
+    }
+    return here.stableOffset() > there.stableOffset() && !copy.importSource().isEmpty()
+        ? "offsets %d to %d are missing at the source"
+            .formatted(there.stableOffset(), here.stableOffset() - 1)
+        : "";
   }
 
   private void compareGroup(GroupOffsets source) {
@@ -144,14 +170,14 @@ public final class Verification {
   }
 
   private void compareSettings() {
-    ClusterSettings source = ClusterSettings.of(context.source(), differences::add);
-    ClusterSettings copy = ClusterSettings.of(context.target(), differences::add);
-    ClusterSettings missing = source.without(copy);
-    if (!missing.equals(ClusterSettings.NONE)) {
+    Settings source = new SettingsAdmin(context.source()).read(differences::add);
+    Settings copy = new SettingsAdmin(context.target()).read(differences::add);
+    Settings missing = source.without(copy);
+    if (!missing.equals(Settings.NONE)) {
       differences.add("missing here: " + missing.summary());
     }
-    ClusterSettings extra = copy.without(source);
-    if (!extra.equals(ClusterSettings.NONE)) {
+    Settings extra = copy.without(source);
+    if (!extra.equals(Settings.NONE)) {
       context.report().note("only here: " + extra.summary());
     }
   }

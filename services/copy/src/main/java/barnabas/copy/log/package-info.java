@@ -1,4 +1,6 @@
-/// Follows partitions, and compares their histories (ADR 28).
+/// Copies partitions batch by batch (ADR 28). Start with [LogCopy], which drives a
+/// [PartitionFollower] for each partition. [Histories] finds out whether a source still continues
+/// its copy.
 @NullMarked
 package barnabas.copy.log;
 

@@ -10,6 +10,7 @@ import barnabas.client.ConfigAdmin;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
+import barnabas.copy.cluster.Cause;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
@@ -83,7 +84,7 @@ public final class OwnStoreTakeOver {
     this.cluster = target.describe();
     this.clusterId = requireNonNull(cluster.clusterId());
     this.state = describe(target);
-    this.brokerConfigs = RebuildRun.configs(target, ConfigAdmin.Resource.allBrokers());
+    this.brokerConfigs = target.configs(ConfigAdmin.Resource.allBrokers());
     this.topics =
         TopicDefinition.of(target, cluster, topic -> InternalTopic.named(topic.name()) == null);
   }
@@ -102,7 +103,7 @@ public final class OwnStoreTakeOver {
   /// The brokers' `remote.log.storage.url`; empty if they have none.
   public String brokersLocation() {
     var broker = ConfigAdmin.Resource.broker(cluster.brokers().firstKey());
-    return RebuildRun.configs(target, broker).getOrDefault(TierConfigs.URL, "");
+    return target.configs(broker).getOrDefault(TierConfigs.URL, "");
   }
 
   public boolean needsRemoteStore() {
@@ -361,15 +362,16 @@ public final class OwnStoreTakeOver {
     }
   }
 
-  private static String describe(Loss loss) {
+  private String describe(Loss loss) {
     String offsets =
         loss.to() == Long.MAX_VALUE
             ? "offsets from " + loss.from() + " on"
             : "offsets " + loss.from() + " to " + (loss.to() - 1);
     return switch (loss.kind()) {
       case REPLACED ->
-          "this cluster's records at %s, since the store has others there; copy them first, or try --keep-own"
-              .formatted(offsets);
+          report.explain(
+              Cause.REPLACED_BY_STORE,
+              "this cluster's records at %s, since the store has others there".formatted(offsets));
       case DELETED -> offsets + ", which the other cluster has deleted";
       case MISSING -> offsets + ", which the store lacks, unless the leader uploads them again";
       case UNVERIFIED ->

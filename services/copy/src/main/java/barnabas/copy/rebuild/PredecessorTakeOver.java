@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.Topology;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.WorkQueue;
@@ -67,9 +69,7 @@ public record PredecessorTakeOver(ObjectStore store, Endpoint target, Report rep
           .forEach(origins::add);
     }
     boolean isRepeated =
-        id.equals(
-            RebuildRun.configs(target, ConfigAdmin.Resource.allBrokers())
-                .get(Predecessors.OWNER_KEY));
+        id.equals(target.configs(ConfigAdmin.Resource.allBrokers()).get(Predecessors.OWNER_KEY));
     if (!force && !isRepeated) {
       WorkQueue.forEach(inherited, own -> requireAllInherited(store, own, predecessors));
       for (StoredCluster old : origins) {
@@ -110,16 +110,18 @@ public record PredecessorTakeOver(ObjectStore store, Endpoint target, Report rep
       RemoteLog old = NewestManifest.find(store, prefix);
       if (prefix.numberMax(store)
           > (old == null ? inheritedNumber(manifest, predecessor) : old.name().number())) {
-        throw new ToolFailure(
-            "%s%d/ has objects that no manifest names: an upload was interrupted, or a manifest is missing. Put it back and rebuild again, or add --force to delete them"
+        throw new CopyFailure(
+            Cause.UNNAMED_OBJECTS,
+            "%s%d/ has objects that no manifest names: an upload was interrupted, or a manifest is missing"
                 .formatted(
                     RemotePrefix.ofTopic(predecessor, own.id().topicId()), own.id().index()));
       } else if (old != null
           && old.summary().bytes() > 0
           && old.manifest().endOffset() > manifest.startOffset()
           && inheritedNumber(manifest, predecessor) < old.name().number()) {
-        throw new ToolFailure(
-            "cluster %s has changed %s-%d since the rebuild, and may still run; rebuild again, or add --force"
+        throw new CopyFailure(
+            Cause.CHANGED_PREDECESSOR,
+            "cluster %s has changed %s-%d since the rebuild, and may still run"
                 .formatted(predecessor, old.manifest().topic(), own.id().index()));
       }
     }
@@ -139,8 +141,9 @@ public record PredecessorTakeOver(ObjectStore store, Endpoint target, Report rep
     for (RemoteTopics.Found topic : new RemoteTopics(store, old).find(_ -> {}, _ -> {}).values()) {
       for (RemoteTopics.Log log : topic.logs()) {
         if (log.damage() != null && topics.contains(topic.definition().topicId())) {
-          throw new ToolFailure(
-              "the rebuild did not get all records of %s: %s. Put it back and rebuild again, or add --force to delete the other objects"
+          throw new CopyFailure(
+              Cause.UNNAMED_OBJECTS,
+              "the rebuild did not get all records of %s: %s"
                   .formatted(topic.definition().name(), log.damage()));
         }
       }

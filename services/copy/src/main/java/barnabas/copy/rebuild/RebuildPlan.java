@@ -2,7 +2,7 @@ package barnabas.copy.rebuild;
 
 import barnabas.client.TopicPartition;
 import barnabas.copy.backup.Manifest;
-import barnabas.copy.backup.OffsetReplay;
+import barnabas.copy.backup.StoredGroups;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.metadata.acl.Acl;
@@ -30,7 +30,7 @@ public record RebuildPlan(
     StoredCluster cluster,
     SortedMap<String, RemoteTopics.Found> topics,
     SortedMap<String, StatePart> copies,
-    OffsetReplay offsets,
+    StoredGroups offsets,
     List<String> missing,
     List<String> damaged) {
 
@@ -55,7 +55,7 @@ public record RebuildPlan(
               .filter(each -> each.startsWith(Subjects.USER) && !each.equals(Acl.EVERYONE))
               .distinct());
     }
-    OffsetReplay offsets =
+    StoredGroups offsets =
         StoredCluster.offsets(
             copies, topics.values().stream().map(RebuildPlan::withEpochs).toList());
     var plan = new RebuildPlan(cluster, topics, copies, offsets, missing, damaged);
@@ -141,7 +141,7 @@ public record RebuildPlan(
     }
   }
 
-  /// By the epochs, [OffsetReplay] moves back offsets that an unclean election has invalidated.
+  /// By the epochs, [StoredGroups] moves back offsets that an unclean election has invalidated.
   private static Manifest.StoredTopic withEpochs(RemoteTopics.Found topic) {
     List<Manifest.StoredPartition> partitions = new ArrayList<>();
     for (RemoteTopics.Log log : topic.logs()) {
@@ -149,7 +149,7 @@ public record RebuildPlan(
       log.manifest().epochs().forEach(each -> starts.put(each.epoch(), each.startOffset()));
       partitions.add(
           new Manifest.StoredPartition(
-              log.startOffset(), log.endOffset(), -1, 0, 0, 0, 0, 0, starts, List.of()));
+              log.startOffset(), log.endOffset(), -1, 0, 0, 0, 0, 0, 0, starts, List.of()));
     }
     return new Manifest.StoredTopic(topic.definition(), partitions);
   }

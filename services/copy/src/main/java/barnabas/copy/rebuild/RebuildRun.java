@@ -14,13 +14,12 @@ import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
-import barnabas.copy.state.ClusterSettings;
 import barnabas.copy.state.ExpiredRecords;
 import barnabas.copy.state.KeptGroups;
+import barnabas.copy.state.Settings;
 import barnabas.copy.state.TargetTopics;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.config.ConfigCatalogue;
-import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
@@ -28,7 +27,6 @@ import barnabas.metadata.image.Predecessors;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.replica.remote.StateFolder;
 import barnabas.replica.schema.StatePart;
-import barnabas.wire.DescribeConfigsResponse;
 import barnabas.wire.Uuid;
 import barnabas.world.ObjectStore;
 import java.io.IOException;
@@ -47,8 +45,6 @@ public record RebuildRun(
   /// The `import.source` of unfinished topics.
   static final String SOURCE = "rebuild";
 
-  private static final byte DEFAULT_CONFIG = 5;
-
   /// @return false if an earlier run has done everything
   public boolean run(KeptGroups kept, ExpiredRecords expired, boolean startsConnect)
       throws IOException {
@@ -56,15 +52,9 @@ public record RebuildRun(
     SortedMap<String, TopicDefinition> existing =
         topics.find(name -> InternalTopic.named(name) == null);
     SortedMap<String, String> brokerConfigs =
-        configs(target, ConfigAdmin.Resource.broker(cluster.brokers().firstKey()));
+        target.configs(ConfigAdmin.Resource.broker(cluster.brokers().firstKey()));
     check(cluster, existing);
-    var settings =
-        new SettingsRestore(
-            target,
-            plan.cluster().settings(),
-            plan.cluster().credentials(),
-            plan.cluster().image().configs(ConfigResource.ALL_BROKERS),
-            report);
+    var settings = new SettingsRestore(target, plan.cluster().settings(), report);
     List<String> closed =
         existing.values().stream()
             .filter(each -> each.importSource().equals(SOURCE))
@@ -73,13 +63,13 @@ public record RebuildRun(
     // Once a topic is open, clients may have moved their offsets.
     boolean fills = closed.size() == existing.size();
     if (fills) {
-      brokerConfigs.putAll(settings.clusterConfigs());
-      brokerConfigs.putAll(configs(target, ConfigAdmin.Resource.allBrokers()));
+      brokerConfigs.putAll(settings.settings().brokerConfigs());
+      brokerConfigs.putAll(target.configs(ConfigAdmin.Resource.allBrokers()));
       var defaults = new Configs(ConfigCatalogue.load(), 0, brokerConfigs);
       List<String> unlimited =
           expired.topicsToKeep(plan.topics().keySet(), name -> hasExpired(name, defaults), report);
       settings.setConfigs(key -> !SettingsRestore.SERVICE_KEYS.contains(key));
-      createTopics(defaults, unlimited, cluster.brokers().size());
+      createTopics(defaults, unlimited, target.brokerCount());
       restoreSchemas();
       restoreGroups(settings.settings(), kept);
       settings.restore();
@@ -90,19 +80,6 @@ public record RebuildRun(
       settings.setConfigs("connect.plugins"::equals);
     }
     return fills || !closed.isEmpty();
-  }
-
-  /// The configs that are set for a broker, or for all.
-  static SortedMap<String, String> configs(Endpoint target, ConfigAdmin.Resource resource) {
-    DescribeConfigsResponse.DescribeConfigsResult found =
-        target.ask((one, reply) -> one.configs().describe(resource, reply));
-    SortedMap<String, String> configs = new TreeMap<>();
-    for (var config : found.configs()) {
-      if (config.configSource() != DEFAULT_CONFIG && config.value() instanceof String value) {
-        configs.put(config.name(), value);
-      }
-    }
-    return configs;
   }
 
   private void check(Topology cluster, Map<String, TopicDefinition> existing) throws IOException {
@@ -120,7 +97,7 @@ public record RebuildRun(
     } else if (!others.isEmpty()) {
       throw new ToolFailure("the running cluster must be empty, but has " + Names.list(others));
     } else if (existing.isEmpty()
-        && configs(target, ConfigAdmin.Resource.allBrokers()).containsKey(Predecessors.KEY)) {
+        && target.configs(ConfigAdmin.Resource.allBrokers()).containsKey(Predecessors.KEY)) {
       // A reused topic id could meet the folders and manifests of the deleted topic.
       throw new ToolFailure("the running cluster was rebuilt before; start a new one");
     }
@@ -208,7 +185,7 @@ public record RebuildRun(
     }
   }
 
-  private void restoreGroups(ClusterSettings settings, KeptGroups kept) {
+  private void restoreGroups(Settings settings, KeptGroups kept) {
     report.note("waiting for the leaders, whose " + TierConfigs.URL + " must name this store");
     Map<TopicPartition, Long> ends;
     try {

@@ -7,6 +7,8 @@ import barnabas.client.ConfigAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.copy.backup.Manifest;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
@@ -31,7 +33,8 @@ record StateCheck(ObjectStore store, Endpoint target, Topology cluster, Report r
   /// @return the ids of the predecessors
   List<String> require() throws IOException {
     List<String> predecessors =
-        RebuildRun.configs(target, ConfigAdmin.Resource.allBrokers())
+        target
+            .configs(ConfigAdmin.Resource.allBrokers())
             .getOrDefault(Predecessors.KEY, "")
             .lines()
             .toList();
@@ -94,8 +97,7 @@ record StateCheck(ObjectStore store, Endpoint target, Topology cluster, Report r
   }
 
   private static ToolFailure notStored(String what) {
-    return new ToolFailure(
-        "this cluster has not stored %s yet; wait for remote.log.state.interval.ms, or see './barnabas doctor'"
-            .formatted(what));
+    return new CopyFailure(
+        Cause.STATE_NOT_STORED, "this cluster has not stored %s yet".formatted(what));
   }
 }

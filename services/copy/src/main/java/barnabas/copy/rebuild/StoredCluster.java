@@ -3,22 +3,19 @@ package barnabas.copy.rebuild;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.copy.backup.Manifest;
-import barnabas.copy.backup.OffsetReplay;
-import barnabas.copy.state.ClusterSettings;
+import barnabas.copy.backup.StoredGroups;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
+import barnabas.copy.state.Settings;
 import barnabas.metadata.command.TopicSettings;
-import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.EventCodec;
 import barnabas.metadata.image.StoredImage;
-import barnabas.metadata.schema.AclSet;
-import barnabas.metadata.schema.QuotaSet;
-import barnabas.metadata.schema.ScramCredentialSet;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.replica.remote.StateFolder;
 import barnabas.replica.schema.StatePart;
-import barnabas.wire.ExportCredentialsResponse;
 import barnabas.world.ObjectStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,7 +28,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The metadata that a cluster's brokers have copied to remote storage.
@@ -65,7 +61,8 @@ public record StoredCluster(
                   ? "a cluster; give the brokers' remote.log.storage.url, with its prefix"
                   : "cluster " + wanted));
     } else if (all.size() > 1) {
-      throw new ToolFailure(
+      throw new CopyFailure(
+          Cause.SEVERAL_CLUSTERS,
           all.stream()
               .map(
                   each ->
@@ -74,16 +71,15 @@ public record StoredCluster(
                               each.name(),
                               Counts.of(each.image.topics().size(), "topic"),
                               Instant.ofEpochMilli(each.metadata.timeMs())))
-              .collect(
-                  Collectors.joining(
-                      ", ", "the store has several clusters; give --from with one of ", "")));
+              .collect(Collectors.joining(", ", "the store has several clusters: ", "")));
     }
     StoredCluster only = all.getFirst();
     damaged.removeIf(
         each -> each.clusterId().equals(only.clusterId) && each.origin().equals(only.origin));
     if (!damaged.isEmpty()) {
-      throw new ToolFailure(
-          "the store has metadata of another cluster too: %s; put it back, or give --from %s"
+      throw new CopyFailure(
+          Cause.SEVERAL_CLUSTERS,
+          "the store has metadata of another cluster too: %s; unless it is put back, only %s can be rebuilt"
               .formatted(damaged.getFirst().problem(), only.name()));
     }
     return only;
@@ -134,8 +130,8 @@ public record StoredCluster(
   }
 
   /// @param copies see [#otherCopies]
-  static OffsetReplay offsets(Map<String, StatePart> copies, List<Manifest.StoredTopic> topics) {
-    return new OffsetReplay(
+  static StoredGroups offsets(Map<String, StatePart> copies, List<Manifest.StoredTopic> topics) {
+    return new StoredGroups(
         topics,
         copies.entrySet().stream()
             .filter(each -> each.getKey().startsWith(StateFolder.GROUPS))
@@ -166,46 +162,9 @@ public record StoredCluster(
     return copies;
   }
 
-  public ClusterSettings settings() {
-    SortedMap<String, SortedMap<String, String>> groups = new TreeMap<>();
-    image
-        .configs()
-        .forEach(
-            (resource, own) -> {
-              if (resource.kind() == ConfigResource.Kind.GROUP) {
-                groups.put(resource.name(), own);
-              }
-            });
-    return new ClusterSettings(
-        events(AclSet.class)
-            .map(
-                acl ->
-                    new ClusterSettings.Acl(
-                        acl.resourceType(),
-                        acl.resourceName(),
-                        acl.patternType(),
-                        acl.principal(),
-                        acl.host(),
-                        acl.operation(),
-                        acl.permission()))
-            .toList(),
-        events(QuotaSet.class).map(StoredCluster::quota).toList(),
-        groups);
-  }
-
-  List<Manifest.Credential> credentials() {
-    return events(ScramCredentialSet.class)
-        .map(
-            each ->
-                new ExportCredentialsResponse.ExportedCredential(
-                    each.user(),
-                    each.mechanism(),
-                    each.iterations(),
-                    each.salt(),
-                    each.storedKey(),
-                    each.serverKey()))
-        .map(Manifest.Credential::of)
-        .toList();
+  public Settings settings() {
+    return Settings.among(
+        pieces(metadata).stream().flatMap(piece -> EventCodec.decode(piece).stream()));
   }
 
   /// False for the cluster that a rebuild is about to fill, or has begun to.
@@ -213,19 +172,6 @@ public record StoredCluster(
     return image.topics().keySet().stream().anyMatch(name -> InternalTopic.named(name) == null)
         && image.configs().values().stream()
             .noneMatch(own -> RebuildRun.SOURCE.equals(own.get(TopicSettings.IMPORT_SOURCE)));
-  }
-
-  private <E> Stream<E> events(Class<E> type) {
-    return pieces(metadata).stream()
-        .flatMap(piece -> EventCodec.decode(piece).stream())
-        .filter(type::isInstance)
-        .map(type::cast);
-  }
-
-  private static ClusterSettings.Quota quota(QuotaSet quota) {
-    SortedMap<String, @Nullable String> entity = new TreeMap<>();
-    quota.entity().forEach(part -> entity.put(part.type(), part.name()));
-    return new ClusterSettings.Quota(entity, quota.key(), quota.value());
   }
 
   private static @Nullable StatePart read(

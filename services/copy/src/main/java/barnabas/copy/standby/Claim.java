@@ -4,8 +4,11 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.CopyAdmin;
 import barnabas.client.StandbyAdmin;
 import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.Cause;
 import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Interruption;
 import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.state.TargetTopics;
 import barnabas.metadata.image.StandbyState;
 import barnabas.wire.DeleteTopicsResponse;
 import barnabas.wire.ErrorCode;
@@ -16,39 +19,53 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// A command's right to change a cluster, which lasts until another command claims the cluster.
 ///
 /// @param endpoint its changes are refused with PRODUCER_FENCED after that
 /// @param principal the command's, as ACLs name it
-public record Claim(Site site, StandbyState state, Endpoint endpoint, String principal)
+record Claim(Site site, StandbyState state, Endpoint endpoint, String principal)
     implements AutoCloseable {
 
   static boolean isFenced(ToolFailure failure) {
     return failure.code() == ErrorCode.PRODUCER_FENCED;
   }
 
-  /// The message of a failure that concerns one item, so that the others can go on.
-  ///
-  /// @throws ToolFailure the same one, if it is temporary or the command is fenced
-  static String lastingRefusal(ToolFailure failure) {
-    if (Endpoint.isTemporary(failure) || isFenced(failure)) {
-      throw failure;
-    }
-    return String.valueOf(failure.getMessage());
+  SortedMap<TopicPartition, Long> fence(Collection<TopicDefinition> topics) {
+    return fence(topics, _ -> true);
   }
 
-  /// Waits until the partitions' leaders refuse all earlier writers, and have committed what those
-  /// have appended.
+  /// Waits until the leaders of some partitions refuse all earlier writers, and have committed what
+  /// those have appended.
   ///
   /// @return the end offsets
-  public SortedMap<TopicPartition, Long> fence(Collection<TopicDefinition> topics) {
+  SortedMap<TopicPartition, Long> fence(
+      Collection<TopicDefinition> topics, Predicate<TopicPartition> wanted) {
     Map<TopicPartition, CopyAdmin.Batches> empty = new TreeMap<>();
     for (TopicDefinition topic : topics) {
       var nothing = new CopyAdmin.Batches(topic.topicId(), 0, 0, Reader.NO_BYTES);
-      topic.partitions().forEach(partition -> empty.put(partition, nothing));
+      topic.partitions().stream()
+          .filter(wanted)
+          .forEach(partition -> empty.put(partition, nothing));
     }
     return endpoint.append(empty);
+  }
+
+  TargetTopics targetTopics() {
+    return TargetTopics.ofStandby(
+        endpoint, site.report(), CopierOptions.parse(state.source().options()).replicationFactor());
+  }
+
+  /// Ends the points until a rejoin.
+  Interruption diverged(String what, String reason) {
+    return new Interruption(
+        ErrorCode.NONE,
+        site.report()
+            .explain(
+                Cause.STANDBY_DIVERGED,
+                "the source's %s differs from its copy, or can't be compared with it: %s"
+                    .formatted(what, reason)));
   }
 
   /// Deletes topics by their ids, so that a repeated request can't delete a successor.

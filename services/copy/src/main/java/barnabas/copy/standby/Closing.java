@@ -6,14 +6,18 @@ import barnabas.admin.offsets.TransactionStates;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.client.Transactions;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.wire.ListTransactionsResponse;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Brings a cluster's logs to a standstill: producers are refused, and no transaction is open.
 record Closing(Site site) {
@@ -27,7 +31,13 @@ record Closing(Site site) {
   /// @throws ToolFailure if the cluster has transactions that could not end
   void check() {
     site.requireWritable();
-    List<String> importing = TopicDefinition.importing(site.topics().values());
+    Collection<TopicDefinition> topics = site.topics().values();
+    Set<TopicPartition> pending = PartitionPromotion.pendingOf(topics);
+    if (site.state().isPrimary() && !pending.isEmpty()) {
+      throw new CopyFailure(
+          Cause.PENDING_PARTITIONS, "the promotion has yet to finish " + Names.list(pending));
+    }
+    List<String> importing = TopicDefinition.importing(topics);
     if (!importing.isEmpty()) {
       throw new ToolFailure(
           "first finish the import or restore of %s, or delete those topics"
@@ -74,9 +84,9 @@ record Closing(Site site) {
       if (open.isEmpty()) {
         return;
       } else if (waitedMs > WAIT_MS_MAX) {
-        throw new ToolFailure(
-            "transactions do not end in %s; see './barnabas transactions'"
-                .formatted(Names.list(open.keySet())));
+        throw new CopyFailure(
+            Cause.OPEN_TRANSACTIONS,
+            "transactions do not end in %s".formatted(Names.list(open.keySet())));
       } else if (waitedMs > GRACE_MS) {
         abortAll(cluster);
       }

@@ -3,34 +3,35 @@ package barnabas.copy.standby;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.CopyAdmin;
-import barnabas.client.StandbyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.Endpoint;
-import barnabas.copy.cluster.Names;
+import barnabas.copy.cluster.Interruption;
 import barnabas.copy.cluster.TopicDefinition;
-import barnabas.copy.standby.PartitionFollower.Mode;
-import barnabas.copy.standby.PartitionFollower.Policy;
+import barnabas.copy.log.Comparison;
+import barnabas.copy.log.PartitionFollower;
+import barnabas.copy.log.PartitionFollower.Proof;
+import barnabas.copy.standby.FollowedLogs.Waiting;
+import barnabas.copy.state.GroupUpdates;
+import barnabas.copy.state.Point;
+import barnabas.copy.state.Points;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.StandbyState;
-import barnabas.metadata.schema.StagedBatches;
 import barnabas.metadata.schema.StagedPoint;
-import barnabas.record.RecordBatch;
+import barnabas.metadata.schema.StagedPoint.CoveredTopic;
 import barnabas.wire.ErrorCode;
-import barnabas.wire.TakeStandbyPointResponse;
-import barnabas.wire.TakeStandbyPointResponse.PointCommit;
 import barnabas.wire.TakeStandbyPointResponse.PointPartition;
-import barnabas.wire.TakeStandbyPointResponse.PointTopic;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Copies the source to the standby in rounds (ADR 46). Owned by the command's thread.
 ///
@@ -38,395 +39,255 @@ import java.util.stream.Collectors;
 /// then applies what was staged. Whenever the round is interrupted, the last stored point and the
 /// direct appends since then are a state that can be promoted.
 final class Copier {
-
-  /// The remedy for all differences between the source and its copy.
-  static final String REJOIN =
-      "'./barnabas standby rejoin' saves the records that only the standby has";
-
-  private static final long SURPLUS_BYTES_MAX = 32 << 20;
+  /// A round with more offsets to copy catches up: it changes the metadata before the records,
+  /// since staging them all could fill a disk.
+  private static final long CATCH_UP_OFFSETS = 100_000;
 
   private final Endpoint source;
   private final Claim claim;
-  private final Endpoint standby;
-  private final Appends direct;
-  private final FollowedTopics topics;
-  private final FollowedGroups groups = new FollowedGroups();
-  private final FollowedSettings settings;
-  private final EpochEnds epochs;
-  private final Map<TopicPartition, Integer> replacedBeforeEpochs = new HashMap<>();
+  private final Points points;
+  private final Staging staging;
+  private final FollowedMetadata metadata;
+  private final FollowedGroups groups;
+  private final FollowedLogs logs;
 
-  /// The first follower of each topic that has more partitions than the last point.
-  private final Set<PartitionFollower> withoutGoal = new HashSet<>();
+  /// Null until the first copy is complete.
+  private @Nullable StagedPoint last;
 
-  private Staging staging;
-  private boolean hasPoint;
+  private PointReplay.Result applied = PointReplay.Result.NONE;
+
+  /// The source's newest mark that is known to follow the standby's history; empty if there is
+  /// none.
+  private String mark;
 
   /// The offset in [#staging] of the next point's first entry.
   private long firstOffset;
 
-  private SortedMap<String, String> refusedGroups = new TreeMap<>();
-  private List<Long> incarnations = List.of();
-  private boolean hasCopiedSettings;
+  /// Whether a change waits for the next point, and all records with it.
+  private boolean hasChange;
 
-  /// Whether a fetch of the last round has failed. Staging more would then only fill the disk.
-  private boolean hasFailed;
-
-  /// The result of a round.
-  ///
-  /// @param obstacle why no point was stored; empty if one was
-  /// @param partitions the number of followed ones
-  record Round(String obstacle, int partitions) {
-    boolean hasStoredPoint() {
-      return obstacle.isEmpty();
-    }
-  }
+  private int partitionCount;
 
   /// Finishes the work of the previous copier.
   Copier(Endpoint source, Claim claim) {
-    var options = CopierOptions.parse(claim.state().source().options());
     this.source = source;
     this.claim = claim;
-    this.standby = claim.endpoint();
-    this.direct = new Appends(standby);
-    this.staging = Staging.open(claim);
-    this.topics = new FollowedTopics(source, claim, options.replicationFactor(), this::append);
-    this.settings = new FollowedSettings(source, standby, options, claim.principal());
-    this.epochs = new EpochEnds(source);
-    LastPoint last = LastPoint.of(standby, staging, topics::copies);
-    if (last instanceof LastPoint.Readable read && !read.preview().incomplete().isEmpty()) {
-      // A deposed leader may have answered.
-      claim.fence(topics.copies());
-      last = LastPoint.of(standby, staging, topics::copies);
-    }
-    if (last instanceof LastPoint.Readable read) {
-      resume(read.replay().stored(), read.preview());
-    } else if (last != null) {
-      replaceDamaged(last);
-    }
+    points =
+        new Points(source, !CopierOptions.parse(claim.state().source().options()).skipsUsers());
+    var resumed = new Resumption(claim, points).run();
+    staging = resumed.staging();
+    last = resumed.point();
+    applied = resumed.applied();
+    mark = last == null ? claim.state().source().mark() : last.historyMark();
+    metadata = new FollowedMetadata(source, claim);
+    groups = new FollowedGroups(source, staging.copiedGroups(last));
+    logs = new FollowedLogs(source, claim, metadata, groups, staging);
     firstOffset = staging.nextOffset();
-  }
-
-  /// A damaged point is given up only if no replica can repair it, and the source can replace it.
-  private void replaceDamaged(LastPoint damaged) {
-    TakeStandbyPointResponse present = takePoint(source);
-    if (!staging.hasAllReplicas() || !present.obstacle().isEmpty()) {
-      throw new ToolFailure(
-          ErrorCode.CORRUPT_MESSAGE,
-          damaged.fault() + "; waiting for all brokers of both clusters");
-    }
-    Map<TopicPartition, PointPartition> atSource = new HashMap<>();
-    for (PointTopic topic : present.topics()) {
-      for (int index = 0; index < topic.partitions().size(); index++) {
-        atSource.put(new TopicPartition(topic.name(), index), topic.partitions().get(index));
-      }
-    }
-    var ends = standby.endOffsets(TopicDefinition.partitionsOf(topics.copies()));
-    damaged
-        .unreached(topics.copies(), ends)
-        .forEach(
-            (partition, staged) -> {
-              PointPartition now = atSource.getOrDefault(partition, PointPartition.DEFAULT);
-              if (now.endOffset() < staged.endOffset()
-                  || now.replacedBeforeEpoch() > staged.leaderEpoch()) {
-                throw new ToolFailure(
-                    ErrorCode.CORRUPT_MESSAGE,
-                    "%s, and the source may have lost its records of %s; './barnabas standby promote --force' and a rejoin give those up"
-                        .formatted(damaged.fault(), partition));
-              }
-            });
-    discardPoints(damaged.fault());
-  }
-
-  private void discardPoints(String fault) {
-    claim.site().report().note(fault + ", so it needs a new first point");
-    Staging.delete(claim);
-    staging = Staging.open(claim);
-  }
-
-  private void resume(Staging.Stored stored, PointReplay.Preview preview) {
-    if (preview.missingTopics() > 0) {
-      throw new ToolFailure(ErrorCode.UNKNOWN_TOPIC_ID, preview.fault());
-    } else if (!preview.incomplete().isEmpty()) {
-      discardPoints(preview.fault());
-      return;
-    }
-    apply(stored);
-    if (staging.nextOffset() > stored.offset() + 1) {
-      // Storing the point again lets the topic drop what an interrupted round has staged.
-      StagedPoint again = stored.point().withFirstOffset(staging.nextOffset());
-      preview.groups().stream()
-          .filter(each -> refusedGroups.containsKey(each.groupId()))
-          .forEach(staging::add);
-      staging.store(again, RecordBatch.NONE);
-    }
-  }
-
-  private void apply(Staging.Stored stored) {
-    PointReplay.Result result =
-        new PointReplay(staging, stored, List.copyOf(topics.copies())).apply(claim, Set.of());
-    topics.applied(stored.point(), result.topics());
-    refusedGroups = result.refusedGroups();
-    hasPoint = true;
-  }
-
-  static TakeStandbyPointResponse takePoint(Endpoint source) {
-    return source.ask((one, reply) -> new StandbyAdmin(one).takePoint(reply));
   }
 
   /// The changes that the standby has refused, although points are stored.
   List<String> warnings() {
-    List<String> all = new ArrayList<>(settings.refusals());
-    refusedGroups.forEach(
-        (group, reason) -> all.add("not copied: the offsets of group " + group + "; " + reason));
-    all.addAll(topics.warnings());
+    List<String> all = new ArrayList<>(applied.refusedSettings());
+    all.addAll(metadata.warnings());
+    applied
+        .refusedGroups()
+        .forEach((group, reason) -> all.add(GroupUpdates.refusal(group, reason)));
     return all;
   }
 
   /// The groups that lack their offsets of the last point.
   Set<String> refusedGroups() {
-    return refusedGroups.keySet();
+    return applied.refusedGroups().keySet();
   }
 
-  /// Has the next round copy the settings before its point.
-  void refreshSettings() {
-    hasCopiedSettings = false;
+  /// The followed partitions.
+  int partitionCount() {
+    return partitionCount;
   }
 
+  /// @return why no point was stored; null if one was
   /// @throws ToolFailure after which only a new copier can continue
-  Round round() {
-    long timeMs = standby.wallMs();
-    TakeStandbyPointResponse point;
+  @Nullable Interruption round() {
     try {
-      point = takePoint(source);
-    } catch (ToolFailure failure) {
-      return new Round(temporary(failure), 0);
+      copyUpTo(Interruption.unlessUnavailable(() -> points.take(mark)));
+      return null;
+    } catch (Interruption obstacle) {
+      return obstacle;
     }
-    Pairing.requireSource(claim.state(), StandbyState.parse(point.state()));
-    if (!hasCopiedSettings) {
-      settings.copy(point.metadataIndex(), topics.selection());
-      hasCopiedSettings = true;
+  }
+
+  private void copyUpTo(Point point) {
+    Pairing.requireSource(claim.state(), StandbyState.parse(point.response().state()));
+    MetadataChanges changes = metadata.changesTo(point.metadata());
+    boolean isProven = requireSameHistory(point, changes);
+    SortedMap<TopicPartition, PointPartition> goals =
+        point.goals(name -> metadata.selects(name) || FollowedGroups.replays(name));
+    partitionCount = goals.size();
+    Map<String, CoveredTopic> covered = covered();
+    List<PartitionFollower> followers =
+        logs.aim(point, goals, each -> isProven ? proofOf(each, covered) : Proof.NONE);
+    requireNoFault(followers, covered);
+    mark = point.response().mark();
+
+    if (last == null || backlog(followers) > CATCH_UP_OFFSETS) {
+      if (hasChange) {
+        throw new ToolFailure(
+            ErrorCode.OFFSET_NOT_AVAILABLE, "the backlog has grown too large to be staged");
+      }
+      (last == null ? changes : changes.withoutDeletions(metadata.copies()))
+          .apply(claim, metadata.copies());
+      changes = metadata.changesTo(point.metadata());
+      hasChange = changes.topics().containsKey(InternalTopic.SCHEMAS);
+    } else {
+      hasChange |= hasChange(changes, followers);
     }
-    topics.update(point);
-    List<String> obstacles = new ArrayList<>();
-    List<PartitionFollower> followers = aim(point, obstacles);
-    epochs.follow(followers);
-    copy(followers, obstacles);
-    noteDivergence(followers, obstacles);
-    if (obstacles.isEmpty() && !followers.stream().allMatch(Copier::isAtPoint)) {
-      obstacles.add(
+    changes.validate(claim, metadata.copies());
+    logs.copy(last == null ? Waiting.NONE : hasChange ? Waiting.ALL : Waiting.USUAL);
+    requireNoFault(followers, covered);
+    if (!isWhole(followers)) {
+      throw new Interruption(
           "the source has compacted, deleted or replaced records during this round; the next round covers that");
     }
-    if (obstacles.isEmpty()) {
-      store(point, followers, timeMs);
-    }
-    if (settings.isDue(point.metadataIndex())) {
-      settings.copy(point.metadataIndex(), topics.selection());
-    }
-    return new Round(obstacles.isEmpty() ? "" : obstacles.getFirst(), followers.size());
+    goals.keySet().removeIf(each -> FollowedGroups.replays(each.topic()));
+    store(point, goals, changes);
   }
 
-  private static boolean isAtPoint(PartitionFollower follower) {
-    return follower.hasReachedGoal() && !follower.missesPoint();
+  /// The standby may have the only copy of what a source has lost by a start on older files.
+  ///
+  /// @return false if nothing shows that the source's leader epochs mean what they did
+  private boolean requireSameHistory(Point point, MetadataChanges changes) {
+    if (mark.isEmpty()) {
+      // Release 0.5 stored no mark. A broker that has kept running shows the same.
+      boolean hasKeptRunning =
+          last != null
+              && !Collections.disjoint(last.incarnations(), point.response().incarnations());
+      if (hasKeptRunning || changes.deletions().isEmpty()) {
+        return hasKeptRunning;
+      }
+    }
+    return switch (point.history()) {
+      case EQUAL -> true;
+      case DIFFERENT ->
+          throw claim.diverged("metadata", "it has lost changes, as after a start on older files");
+      case UNKNOWN ->
+          throw claim.diverged(
+              "metadata",
+              "after its brokers' restarts, nothing shows that they have not started on older files");
+    };
   }
 
-  /// @return the followers of the point's partitions
-  private List<PartitionFollower> aim(TakeStandbyPointResponse point, List<String> obstacles) {
-    if (!point.obstacle().isEmpty()) {
-      obstacles.add("at the source, " + point.obstacle());
-    }
-    List<PartitionFollower> all = new ArrayList<>();
-    List<TopicPartition> leaderless = new ArrayList<>();
-    Set<PartitionFollower> withoutGoalBefore = Set.copyOf(withoutGoal);
-    withoutGoal.clear();
-    for (PointTopic topic : point.topics()) {
-      boolean hasOffsets = topic.name().equals(FollowedGroups.TOPIC);
-      if (!hasOffsets && !topics.selects(topic.name())) {
-        continue;
+  private static long backlog(List<PartitionFollower> followers) {
+    return followers.stream()
+        .filter(each -> !FollowedGroups.replays(each.partition.topic()))
+        .mapToLong(
+            each -> each.goal().endOffset() - Math.max(each.endOffset(), each.goal().startOffset()))
+        .sum();
+  }
+
+  private static boolean hasChange(MetadataChanges changes, List<PartitionFollower> followers) {
+    return !changes.isEmpty()
+        || followers.stream()
+            .anyMatch(
+                each ->
+                    each.partition.topic().equals(InternalTopic.SCHEMAS) && each.wantsRecords());
+  }
+
+  private static boolean isWhole(List<PartitionFollower> followers) {
+    return followers.stream().allMatch(PartitionFollower::isAtGoal);
+  }
+
+  /// The last point's topics, by their names.
+  private Map<String, CoveredTopic> covered() {
+    Map<Uuid, TopicDefinition> byId = PointReplay.byId(metadata.copies().values());
+    Map<String, CoveredTopic> all = new HashMap<>();
+    for (CoveredTopic each : last == null ? List.<CoveredTopic>of() : last.topics()) {
+      if (byId.get(each.topicId()) instanceof TopicDefinition copy) {
+        all.put(copy.name(), each);
       }
-      List<PartitionFollower> own =
-          hasOffsets ? groups.followers(topic) : topics.followers(topic.topicId());
-      if (own.size() < topic.partitions().size()) {
-        obstacles.add(topics.whyMissing(topic));
-      } else if (own.size() > topic.partitions().size()) {
-        // The first time, the copy may be newer than the point.
-        PartitionFollower extra = own.get(topic.partitions().size());
-        if (withoutGoalBefore.contains(extra)) {
-          extra.vanish();
-          all.add(extra);
-        }
-        withoutGoal.add(extra);
-      }
-      for (int index = 0; index < Math.min(own.size(), topic.partitions().size()); index++) {
-        PartitionFollower follower = own.get(index);
-        follower.aim(topic.partitions().get(index), !point.incarnations().equals(incarnations));
-        all.add(follower);
-        if (!follower.hasGoal()) {
-          leaderless.add(follower.partition);
-        }
-      }
-    }
-    incarnations = point.incarnations();
-    if (!leaderless.isEmpty()) {
-      obstacles.add("the source has no leader for " + Names.list(leaderless));
     }
     return all;
   }
 
-  private void copy(List<PartitionFollower> followers, List<String> obstacles) {
-    boolean mayStorePoint =
-        obstacles.isEmpty()
-            && !hasFailed
-            && followers.stream().allMatch(each -> each.divergence() == null);
-    Mode mode = !hasPoint ? Mode.DIRECT : mayStorePoint ? Mode.STAGED : Mode.UNSTAGED_ONLY;
-    Map<Boolean, List<PartitionFollower>> ofSchemas =
-        followers.stream()
-            .collect(Collectors.partitioningBy(each -> each.policy == Policy.SCHEMAS));
-    List<PartitionFollower> schemas = requireNonNull(ofSchemas.get(true));
-    String failure = copy(schemas, mode);
-    if (failure.isEmpty() && !lacksSchemas(schemas)) {
-      failure = copy(requireNonNull(ofSchemas.get(false)), mode);
-    }
-    hasFailed = !failure.isEmpty();
-    if (hasFailed) {
-      obstacles.add(failure);
-    }
+  private static Proof proofOf(TopicPartition partition, Map<String, CoveredTopic> covered) {
+    int index = partition.partition();
+    return covered.get(partition.topic()) instanceof CoveredTopic topic
+            && index < topic.leaderEpochs().size()
+        ? new Proof(topic.leaderEpochs().get(index), topic.endOffsets().get(index))
+        : Proof.NONE;
   }
 
-  /// A promoted standby would give the id of a schema that it lacks to another one.
-  private boolean lacksSchemas(List<PartitionFollower> schemas) {
-    return !schemas.stream().allMatch(PartitionFollower::hasReachedGoal);
-  }
-
-  /// @return why the source has stopped sending; empty if it has not
-  private String copy(List<PartitionFollower> followers, Mode mode) {
-    followers.forEach(each -> each.begin(mode, epochs));
-    var fetches = new FetchLoop(source);
-    List<PartitionFollower> wanting = new ArrayList<>(followers);
-    long surplusBytes = 0;
-    while (true) {
-      direct.flush();
-      for (PartitionFollower each : wanting) {
-        surplusBytes +=
-            each.wantsRecords() ? 0 : each.keepSurplus(SURPLUS_BYTES_MAX - surplusBytes);
-      }
-      wanting.removeIf(each -> !each.wantsRecords());
-      if (wanting.isEmpty()) {
-        return "";
-      }
-      SourceFetch fetch;
-      try {
-        fetch = SourceFetch.of(source, fetches, wanting);
-      } catch (ToolFailure failure) {
-        return temporary(failure);
-      }
-      wanting.forEach(fetch::deliver);
-    }
-  }
-
-  private static String temporary(ToolFailure ofSource) {
-    if (!Endpoint.isTemporary(ofSource)) {
-      throw ofSource;
-    }
-    return String.valueOf(ofSource.getMessage());
-  }
-
-  private void append(TopicPartition partition, CopyAdmin.Batches batches, boolean isStaged) {
-    if (isStaged) {
-      staging.add(
-          new StagedBatches(
-              batches.topicId(),
-              partition.partition(),
-              batches.offset(),
-              batches.logStartOffset(),
-              batches.records()));
-    } else {
-      direct.add(partition, batches);
-    }
-  }
-
-  private void noteDivergence(List<PartitionFollower> followers, List<String> obstacles) {
+  /// The standby may have the only copy of a diverged topic's last records. So the topic is copied
+  /// again unasked only if it is newer than the last point, or if there is no point and the source
+  /// is not known to have lost anything.
+  private void requireNoFault(
+      List<PartitionFollower> followers, Map<String, CoveredTopic> covered) {
     for (PartitionFollower each : followers) {
-      if (each.divergence() instanceof String reason) {
-        String topic = each.partition.topic();
-        // Perhaps only staged batches differ, which a new copier discards.
-        if (each.hasAdvanced()
-            || each.policy == Policy.IN_MEMORY
-            || topics.handleDivergence(topic, reason, each.hasDivergedByCompaction())) {
-          throw new ToolFailure(
-              ErrorCode.OFFSET_NOT_AVAILABLE, topic + " has changed at the source: " + reason);
-        }
-        obstacles.addFirst(
-            "the source's %s differs from its copy: %s; %s".formatted(topic, reason, REJOIN));
+      if (!(each.fault() instanceof Comparison fault)) {
+        continue;
       }
+      String topic = each.partition.topic();
+      String reason = "partition %d: %s".formatted(each.partition.partition(), fault.reason());
+      // Perhaps only staged batches differ, which a new copier discards.
+      if (logs.isApplied(each) && metadata.copies().get(topic) instanceof TopicDefinition copy) {
+        if (covered.containsKey(topic)
+            || (last == null && fault.result() == Comparison.Result.DIFFERENT)) {
+          // Retention at the source may remove the evidence.
+          claim
+              .endpoint()
+              .configure(
+                  new TreeMap<>(
+                      Map.of(topic, new TreeMap<>(Map.of(StandbyState.DIVERGENCE, reason)))));
+          throw claim.diverged(topic, reason);
+        }
+        claim.delete(List.of(copy));
+      }
+      throw new ToolFailure(
+          ErrorCode.OFFSET_NOT_AVAILABLE, topic + " has changed at the source: " + reason);
     }
   }
 
   private void store(
-      TakeStandbyPointResponse point, List<PartitionFollower> followers, long timeMs) {
-    List<PartitionFollower> copied =
-        followers.stream().filter(each -> each.policy != Policy.IN_MEMORY).toList();
-    copied.forEach(PartitionFollower::finishPoint);
-    groups.commit(point.commits());
-    groups.refreshNext();
-    refreshGroups(point, copied);
-    groups.changes(new GroupPositions(epochs, topics)).forEach(staging::add);
-    Map<Uuid, StagedPoint.CoveredTopic> covered = new LinkedHashMap<>();
-    for (PartitionFollower each : copied) {
-      var topic =
-          covered.computeIfAbsent(
-              each.copyId,
-              id -> new StagedPoint.CoveredTopic(id, new ArrayList<>(), new ArrayList<>()));
-      topic.endOffsets().add(each.goal().endOffset());
-      topic.leaderEpochs().add(each.goal().leaderEpoch());
-    }
-    var next =
-        new StagedPoint(
-            timeMs,
-            firstOffset,
-            List.copyOf(covered.values()),
-            decidedCommits(point.commits()),
-            point.incarnations(),
-            topics.deletions(),
-            topics.creations());
-    Staging.Stored stored = staging.store(next, point.nextProducerId());
+      Point point, SortedMap<TopicPartition, PointPartition> goals, MetadataChanges changes) {
+    logs.finish();
+    groups.changes(point, goals).forEach(staging::add);
+    Function<String, Uuid> idOf =
+        name -> requireNonNull(point.metadata().topics().get(name)).topicId();
+    Map<String, CoveredTopic> covered = new LinkedHashMap<>();
+    goals.forEach(
+        (partition, goal) -> {
+          var topic =
+              covered.computeIfAbsent(
+                  partition.topic(),
+                  name -> new CoveredTopic(idOf.apply(name), new ArrayList<>(), new ArrayList<>()));
+          topic.endOffsets().add(goal.endOffset());
+          topic.leaderEpochs().add(goal.leaderEpoch());
+        });
+    List<StagedPoint.DecidedCommit> commits =
+        point.response().commits().stream()
+            .filter(each -> goals.containsKey(new TopicPartition(each.topic(), each.partition())))
+            .map(
+                each ->
+                    new StagedPoint.DecidedCommit(
+                        idOf.apply(each.topic()),
+                        each.partition(),
+                        each.producerId(),
+                        each.decidedMs()))
+            .toList();
+    last =
+        changes.addTo(
+            StagedPoint.DEFAULT
+                .withTimeMs(point.timeMs())
+                .withFirstOffset(firstOffset)
+                .withTopics(List.copyOf(covered.values()))
+                .withCommits(commits)
+                .withIncarnations(point.response().incarnations())
+                .withHistoryMark(mark)
+                .withGroups(groups.hashes())
+                .withRoundMs(source.wallMs() - point.timeMs()));
+    Staging.Stored stored = staging.store(last, point.response().nextProducerId());
     firstOffset = staging.nextOffset();
-    apply(stored);
-    groups.applied(refusedGroups.keySet());
-  }
-
-  /// The offsets in a partition are staged again if it is new here, or has had an unclean election.
-  private void refreshGroups(TakeStandbyPointResponse point, List<PartitionFollower> copied) {
-    Set<String> names = new HashSet<>();
-    topics.creations().forEach(each -> names.add(each.name()));
-    Map<TopicPartition, Integer> before = new HashMap<>(replacedBeforeEpochs);
-    replacedBeforeEpochs.clear();
-    for (PartitionFollower each : copied) {
-      int epoch = each.goal().replacedBeforeEpoch();
-      replacedBeforeEpochs.put(each.partition, epoch);
-      if (before.getOrDefault(each.partition, -1) != epoch) {
-        names.add(each.partition.topic());
-      }
-    }
-    if (!names.isEmpty()) {
-      Set<Uuid> ids =
-          point.topics().stream()
-              .filter(each -> names.contains(each.name()))
-              .map(PointTopic::topicId)
-              .collect(Collectors.toSet());
-      groups.refresh(names::contains, ids::contains);
-    }
-  }
-
-  private List<StagedPoint.DecidedCommit> decidedCommits(List<PointCommit> commits) {
-    List<StagedPoint.DecidedCommit> decided = new ArrayList<>();
-    for (PointCommit each : commits) {
-      if (topics.follower(new TopicPartition(each.topic(), each.partition()))
-          instanceof PartitionFollower follower) {
-        decided.add(
-            new StagedPoint.DecidedCommit(
-                follower.copyId, each.partition(), each.producerId(), each.decidedMs()));
-      }
-    }
-    return decided;
+    hasChange = false;
+    applied = new PointReplay(staging, stored, metadata.copies()).apply(claim, _ -> true);
+    groups.applied(refusedGroups());
   }
 }

@@ -1,220 +1,198 @@
 package barnabas.copy.standby;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.text.ToolFailure;
+import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
-import barnabas.coordinator.state.CommittedOffset;
-import barnabas.coordinator.state.GroupEvent;
-import barnabas.coordinator.state.ShareEvent;
-import barnabas.copy.standby.PartitionFollower.Policy;
-import barnabas.copy.state.OffsetEvents;
-import barnabas.copy.state.QueueState;
+import barnabas.coordinator.transaction.LastCommits;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.state.CopiedLog;
+import barnabas.copy.state.GroupChange;
+import barnabas.copy.state.GroupOffsets;
+import barnabas.copy.state.GroupReplay;
+import barnabas.copy.state.Point;
 import barnabas.metadata.config.InternalTopic;
-import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.schema.StagedGroup;
-import barnabas.record.RecordBatches;
+import barnabas.metadata.schema.StagedGroup.StagedCommit;
+import barnabas.metadata.schema.StagedGroup.StagedOffset;
+import barnabas.metadata.schema.StagedGroup.StagedPage;
+import barnabas.record.RecordBatch;
+import barnabas.wire.AlterShareGroupOffsetsRequest.BackedUpPage;
+import barnabas.wire.AlterShareGroupOffsetsRequest.BackedUpState;
 import barnabas.wire.TakeStandbyPointResponse.PointCommit;
-import barnabas.wire.TakeStandbyPointResponse.PointTopic;
+import barnabas.wire.TakeStandbyPointResponse.PointPartition;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.UUID;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
-/// The source's groups and queues, replayed from its `__consumer_offsets`, and which of their
-/// offsets the standby still lacks. Owned by the copier's thread.
-///
-/// So an offset that was committed in a transaction is in a point exactly if its records are.
+/// The source's groups, queues and transactional ids, replayed from its internal topics, and the
+/// entries that bring the standby to their state at a point. Owned by the copier's thread.
 final class FollowedGroups {
-
-  static final String TOPIC = InternalTopic.CONSUMER_OFFSETS.topicName();
-
+  private static final String TRANSACTIONS = InternalTopic.TRANSACTION_STATE.topicName();
   private static final int REFRESH_TURNS = 50;
+  private static final int COMMITS_PER_ENTRY = 5_000;
 
-  private final List<PartitionFollower> followers = new ArrayList<>();
-  private final List<OffsetEvents> logs = new ArrayList<>();
-  private final Map<String, Group> groups = new HashMap<>();
-  private final SortedSet<String> changed = new TreeSet<>();
-  private Uuid topicId = Uuid.ZERO;
+  private final GroupReplay groups = new GroupReplay();
+  private final LastCommits commits = new LastCommits();
+  private final EpochEnds epochs;
+  private long replacedEpochs;
   private int turn;
 
-  /// The last event of an offset.
+  /// @param copied the standby's groups that may have offsets from the source, or from the
+  ///   cluster's time as a primary
+  FollowedGroups(Endpoint source, Collection<String> copied) {
+    epochs = new EpochEnds(source);
+    copied.forEach(groups::refresh);
+  }
+
+  static boolean replays(String topic) {
+    return topic.equals(GroupReplay.TOPIC) || topic.equals(TRANSACTIONS);
+  }
+
+  /// By which a point lists a group.
+  static long hash(String group) {
+    return UUID.nameUUIDFromBytes(group.getBytes(UTF_8)).getLeastSignificantBits();
+  }
+
+  /// The change of an entry, in the topics that the standby has.
   ///
-  /// @param offset null if it was deleted
-  private record Commit(long position, @Nullable CommittedOffset offset) {}
-
-  private static final class Group {
-    final OffsetEvents log;
-    final SortedMap<TopicPartition, Commit> offsets = new TreeMap<>();
-    final Map<PartitionId, QueueState> queues = new LinkedHashMap<>();
-    final Set<TopicPartition> changedOffsets = new HashSet<>();
-    final Set<PartitionId> changedQueues = new HashSet<>();
-
-    /// Until then, the standby may have offsets of this group that the source lacks.
-    boolean wasApplied;
-
-    Group(OffsetEvents log) {
-      this.log = log;
-    }
-  }
-
-  /// The followers of the partitions of `__consumer_offsets`.
-  List<PartitionFollower> followers(PointTopic topic) {
-    if (!topic.topicId().equals(topicId)) {
-      topicId = topic.topicId();
-      followers.clear();
-      logs.clear();
-      groups.clear();
-      changed.clear();
-    }
-    while (followers.size() < topic.partitions().size()) {
-      var log = new OffsetEvents();
-      logs.add(log);
-      followers.add(
-          new PartitionFollower(
-              new TopicPartition(TOPIC, followers.size()),
-              topicId,
-              Policy.IN_MEMORY,
-              PartitionFollower.Copy.empty(Uuid.ZERO),
-              (_, batches, _) ->
-                  RecordBatches.in(batches.records()).forEach(each -> apply(log, log.add(each)))));
-    }
-    return followers;
-  }
-
-  /// Counts the transactions whose markers lie beyond the point.
-  void commit(List<PointCommit> commits) {
-    for (PointCommit each : commits) {
-      if (each.topic().equals(TOPIC) && each.partition() < logs.size()) {
-        OffsetEvents log = logs.get(each.partition());
-        apply(log, log.commit(each.producerId()));
+  /// @param topics as [PointReplay#byId] gives them
+  static GroupChange changeOf(StagedGroup staged, Map<Uuid, TopicDefinition> topics) {
+    SortedMap<TopicPartition, CommittedOffset> offsets = new TreeMap<>();
+    Map<TopicPartition, BackedUpState> queues = new TreeMap<>();
+    for (StagedOffset each : staged.offsets()) {
+      if (topics.get(each.topicId()) instanceof TopicDefinition topic) {
+        var partition = new TopicPartition(topic.name(), each.partition());
+        // A leader epoch of the source would make a consumer take the log for truncated (KIP-320).
+        offsets.put(partition, new CommittedOffset(each.offset(), -1, each.metadata()));
+        if (each.progress().hasRemaining()) {
+          queues.put(
+              partition,
+              new BackedUpState(
+                  each.progress(),
+                  each.pages().stream().map(page -> new BackedUpPage(page.entries())).toList()));
+        }
       }
     }
+    return new GroupChange(
+        new GroupOffsets(staged.groupId(), !queues.isEmpty(), offsets), queues, staged.replaces());
   }
 
-  /// Has all offsets in some topics staged again.
-  void refresh(Predicate<String> names, Predicate<Uuid> sourceIds) {
-    groups.forEach(
-        (id, group) -> {
-          group.offsets.keySet().stream()
-              .filter(each -> names.test(each.topic()))
-              .forEach(group.changedOffsets::add);
-          group.queues.keySet().stream()
-              .filter(each -> sourceIds.test(each.topicId()))
-              .forEach(group.changedQueues::add);
-          if (!group.changedOffsets.isEmpty() || !group.changedQueues.isEmpty()) {
-            changed.add(id);
-          }
-        });
+  void replay(TopicPartition partition, RecordBatch batch) {
+    if (partition.topic().equals(TRANSACTIONS)) {
+      commits.add(batch);
+    } else {
+      groups.add(partition.partition(), batch);
+    }
   }
 
-  /// Has a share of the groups staged again, in turn. That repairs offsets which a client has
-  /// changed on the standby, or shows that a group has members there.
-  void refreshNext() {
-    turn = (turn + 1) % REFRESH_TURNS;
-    groups.forEach(
-        (id, group) -> {
-          if (Math.floorMod(id.hashCode(), REFRESH_TURNS) == turn) {
-            group.changedOffsets.addAll(group.offsets.keySet());
-            group.changedQueues.addAll(group.queues.keySet());
-            changed.add(id);
-          }
-        });
-  }
-
-  /// The changes since the last [#applied].
-  List<StagedGroup> changes(GroupPositions positions) {
-    List<StagedGroup> all = new ArrayList<>();
-    for (String id : changed) {
-      Group group = requireNonNull(groups.get(id));
-      boolean replaces = hasDeletion(group, positions);
-      List<StagedGroup.StagedOffset> offsets = new ArrayList<>();
-      group.offsets.forEach(
-          (partition, commit) -> {
-            if (commit.offset != null && (replaces || group.changedOffsets.contains(partition))) {
-              positions.ofGroup(partition, commit.offset).ifPresent(offsets::add);
-            }
-          });
-      group.queues.forEach(
-          (partition, state) -> {
-            if (replaces || group.changedQueues.contains(partition)) {
-              positions.ofQueue(partition, state).ifPresent(offsets::add);
-            }
-          });
-      if (replaces || !offsets.isEmpty()) {
-        all.add(new StagedGroup(id, replaces || !group.wasApplied, offsets));
+  /// The changes since the last [#applied], once the internal topics are replayed up to a point.
+  ///
+  /// @param goals of the copied partitions
+  List<StagedGroup> changes(Point point, Map<TopicPartition, PointPartition> goals) {
+    for (PointCommit each : point.response().commits()) {
+      commits.commit(each.producerId());
+      if (each.topic().equals(GroupReplay.TOPIC)) {
+        groups.end(each.partition(), each.producerId(), true);
       }
     }
-    return all;
+    refresh(goals);
+    epochs.follow(goals);
+    Map<String, TopicDefinition> topics = point.metadata().topics();
+    Map<Uuid, String> names = new HashMap<>();
+    point.response().topics().forEach(each -> names.put(each.topicId(), each.name()));
+    List<GroupChange> changes =
+        groups.changes(
+            (id, name, index) -> {
+              var partition =
+                  new TopicPartition(id.isZero() ? name : names.getOrDefault(id, ""), index);
+              return goals.get(partition) instanceof PointPartition goal
+                  ? new CopiedLog(
+                      partition,
+                      goal.startOffset(),
+                      goal.endOffset(),
+                      epoch -> epochs.of(partition, epoch))
+                  : null;
+            });
+    return Stream.concat(
+            changes.stream().map(each -> staged(each, topics)),
+            commits.changes().stream()
+                .map(
+                    each ->
+                        new StagedCommit(
+                            each.transactionalId(), each.producerId(), each.producerEpoch()))
+                .gather(Gatherers.windowFixed(COMMITS_PER_ENTRY))
+                .map(StagedGroup.DEFAULT::withLastCommits))
+        .toList();
+  }
+
+  /// For the point's list of copied groups.
+  List<Long> hashes() {
+    return groups.ids().stream().map(FollowedGroups::hash).toList();
   }
 
   /// Notes that the standby has all changes, except those of some groups.
   void applied(Set<String> refused) {
-    for (String id : List.copyOf(changed)) {
-      if (!refused.contains(id)) {
-        changed.remove(id);
-        Group group = requireNonNull(groups.get(id));
-        group.wasApplied = true;
-        group.changedOffsets.clear();
-        group.changedQueues.clear();
-        long settled = group.log.firstOpenPosition();
-        group.offsets.values().removeIf(each -> each.offset == null && each.position < settled);
-        group.queues.values().removeIf(QueueState::isDeleted);
-        if (group.offsets.isEmpty() && group.queues.isEmpty()) {
-          groups.remove(id);
-        }
-      }
-    }
+    groups.applied(refused);
+    commits.applied();
   }
 
-  private static boolean hasDeletion(Group group, GroupPositions positions) {
-    return group.changedOffsets.stream()
-            .filter(positions::isFollowed)
-            .anyMatch(each -> requireNonNull(group.offsets.get(each)).offset == null)
-        || group.changedQueues.stream()
-            .filter(positions::isFollowed)
-            .anyMatch(each -> !requireNonNull(group.queues.get(each)).hasBegun());
+  /// A share of the groups is staged again, in turn. That repairs offsets which a client has
+  /// changed on the standby, or shows that a group has members there. An unclean election may move
+  /// all back.
+  private void refresh(Map<TopicPartition, PointPartition> goals) {
+    long before = replacedEpochs;
+    replacedEpochs = goals.values().stream().mapToLong(PointPartition::replacedBeforeEpoch).sum();
+    turn = (turn + 1) % REFRESH_TURNS;
+    groups.ids().stream()
+        .filter(
+            id -> before != replacedEpochs || Math.floorMod(id.hashCode(), REFRESH_TURNS) == turn)
+        .toList()
+        .forEach(groups::refresh);
   }
 
-  private void apply(OffsetEvents log, List<OffsetEvents.Stored> events) {
-    for (OffsetEvents.Stored each : events) {
-      if (each.event() instanceof GroupEvent.OffsetStored stored) {
-        var partition = new TopicPartition(stored.topic(), stored.partition());
-        put(change(stored.groupId(), log), partition, new Commit(each.position(), stored.offset()));
-      } else if (each.event() instanceof GroupEvent.OffsetRemoved removed) {
-        var partition = new TopicPartition(removed.topic(), removed.partition());
-        put(change(removed.groupId(), log), partition, new Commit(each.position(), null));
-      } else if (each.event()
-          instanceof GroupEvent.ShareChanged(String id, ShareEvent.Progress progress)) {
-        queue(change(id, log), progress.partition()).apply(progress.value());
-      } else if (each.event() instanceof GroupEvent.ShareChanged(String id, ShareEvent.Page page)) {
-        queue(change(id, log), page.partition()).apply(page);
-      }
-    }
-  }
-
-  private Group change(String id, OffsetEvents log) {
-    changed.add(id);
-    return groups.computeIfAbsent(id, _ -> new Group(log));
-  }
-
-  private static void put(Group group, TopicPartition partition, Commit commit) {
-    group.changedOffsets.add(partition);
-    group.offsets.merge(
-        partition, commit, (old, next) -> next.position > old.position ? next : old);
-  }
-
-  private static QueueState queue(Group group, PartitionId partition) {
-    group.changedQueues.add(partition);
-    return group.queues.computeIfAbsent(partition, _ -> new QueueState());
+  private static StagedGroup staged(GroupChange change, Map<String, TopicDefinition> topics) {
+    List<StagedOffset> all = new ArrayList<>();
+    change
+        .offsets()
+        .offsets()
+        .forEach(
+            (partition, offset) -> {
+              var staged =
+                  StagedOffset.DEFAULT
+                      .withTopicId(requireNonNull(topics.get(partition.topic())).topicId())
+                      .withPartition(partition.partition())
+                      .withOffset(offset.offset())
+                      .withMetadata(offset.metadata());
+              if (change.queues().get(partition) instanceof BackedUpState state) {
+                staged =
+                    staged
+                        .withProgress(state.progress())
+                        .withPages(
+                            state.pages().stream()
+                                .map(each -> new StagedPage(each.entries()))
+                                .toList());
+              } else if (change.offsets().isQueue()) {
+                throw new ToolFailure(
+                    "the source has a malformed state of a queue in " + partition);
+              }
+              all.add(staged);
+            });
+    return StagedGroup.DEFAULT
+        .withGroupId(change.group())
+        .withReplaces(change.replaces())
+        .withOffsets(all);
   }
 }

@@ -2,20 +2,22 @@ package barnabas.copy.standby;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.TopicSelection;
-import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
-import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import barnabas.metadata.config.ConfigResource;
+import barnabas.metadata.image.ImageEvents;
+import barnabas.metadata.schema.Event;
 import barnabas.wire.SqlNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Copies the configs that start Connect and SQL, so that a promotion starts the services that the
-/// source runs. A service whose topics are not selected is left alone.
+/// Compares the configs that start Connect and SQL, so that a promotion starts the services that
+/// the source runs. A service whose topics are not selected is left alone.
 record FollowedServices(Endpoint source, Endpoint standby) {
   private static final String PLUGINS = "connect.plugins";
   private static final String SQL_NODE = "sql.node";
@@ -26,22 +28,29 @@ record FollowedServices(Endpoint source, Endpoint standby) {
   void check(TopicSelection selection) {
     var _ = selectsConnect(selection);
     if (selectsSql(selection)) {
-      requireCheckpoints(configs(source, ConfigAdmin.Resource.allBrokers()).get(SQL_NODE));
+      requireCheckpoints(source.configs(ConfigAdmin.Resource.allBrokers()).get(SQL_NODE));
     }
   }
 
-  /// @throws ToolFailure if a change is refused, or as [#check] does
-  void copy(TopicSelection selection) {
-    Map<String, String> wanted = configs(source, ConfigAdmin.Resource.allBrokers());
-    Map<String, String> present = configs(standby, ConfigAdmin.Resource.allBrokers());
+  /// The changes of the standby's configs of all brokers.
+  ///
+  /// @throws ToolFailure as [#check] does
+  List<Event> changes(
+      TopicSelection selection, Map<String, String> wanted, Map<String, String> present) {
+    Map<String, @Nullable String> next = new TreeMap<>();
     if (selectsConnect(selection)) {
-      change(PLUGINS, present.get(PLUGINS), wanted.get(PLUGINS));
+      next.put(PLUGINS, wanted.get(PLUGINS));
     }
     if (selectsSql(selection)) {
       requireCheckpoints(wanted.get(SQL_NODE));
-      String node = present.get(SQL_NODE);
-      change(SQL_NODE, node, wanted.containsKey(SQL_NODE) ? sqlNode(node) : null);
+      next.put(
+          SQL_NODE,
+          wanted.getOrDefault(SQL_NODE, "").isBlank() ? null : sqlNode(present.get(SQL_NODE)));
     }
+    return next.keySet().stream()
+        .filter(key -> !Objects.equals(next.get(key), present.get(key)))
+        .<Event>map(key -> ImageEvents.config(ConfigResource.ALL_BROKERS, key, next.get(key)))
+        .toList();
   }
 
   /// The standby has other brokers than the source, and keeps the one that it has chosen.
@@ -49,24 +58,16 @@ record FollowedServices(Endpoint source, Endpoint standby) {
     return chosen != null ? chosen : String.valueOf(standby.describe().brokers().firstKey());
   }
 
-  private void change(String key, @Nullable String present, @Nullable String wanted) {
-    if (!Objects.equals(present, wanted)) {
-      SortedMap<String, @Nullable String> change = new TreeMap<>();
-      change.put(key, wanted);
-      standby.<AlterConfigsResourceResponse>ask(
-          (one, reply) -> one.configs().alter(ConfigAdmin.Resource.allBrokers(), change, reply));
-    }
-  }
-
   private void requireCheckpoints(@Nullable String sqlNode) {
     if (sqlNode == null) {
       return;
     }
     var broker = ConfigAdmin.Resource.broker(source.describe().brokers().firstKey());
-    if ("false".equalsIgnoreCase(configs(source, broker).get(REPLICATES_CHECKPOINTS))) {
-      throw new ToolFailure(
-          "SQL's queries could not resume, because the primary has %s=false; remove that setting, or give --exclude '%s*'"
-              .formatted(REPLICATES_CHECKPOINTS, SqlNames.CATALOG));
+    if ("false".equalsIgnoreCase(source.configs(broker).get(REPLICATES_CHECKPOINTS))) {
+      throw new CopyFailure(
+          Cause.NO_CHECKPOINTS,
+          "SQL's queries could not resume, because the primary has %s=false"
+              .formatted(REPLICATES_CHECKPOINTS));
     }
   }
 
@@ -91,17 +92,5 @@ record FollowedServices(Endpoint source, Endpoint standby) {
               .formatted(topics.getFirst(), prefix));
     }
     return hasAll;
-  }
-
-  private static Map<String, String> configs(Endpoint cluster, ConfigAdmin.Resource resource) {
-    DescribeConfigsResult described =
-        cluster.ask((one, reply) -> one.configs().describe(resource, reply));
-    Map<String, String> values = new TreeMap<>();
-    for (var config : described.configs()) {
-      if (config.value() instanceof String value && !value.isBlank()) {
-        values.put(config.name(), value.strip());
-      }
-    }
-    return values;
   }
 }

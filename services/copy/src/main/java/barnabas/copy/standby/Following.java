@@ -3,11 +3,16 @@ package barnabas.copy.standby;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Interruption;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.cluster.TopicSelection;
 import barnabas.copy.state.DefaultAccess;
+import barnabas.copy.state.Point;
+import barnabas.copy.state.Points;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import java.util.List;
@@ -45,6 +50,10 @@ public final class Following implements AutoCloseable {
   private int claimedEpoch = Integer.MAX_VALUE;
 
   private boolean hasStarted;
+
+  /// Whether the last round's obstacle stays until an operator acts.
+  private boolean isBlocked;
+
   private long wellMs;
   private long reportedMs;
   private String reported = "";
@@ -71,13 +80,17 @@ public final class Following implements AutoCloseable {
     boolean hasStored = false;
     try {
       if (copier != null || begin()) {
-        Copier.Round round = requireNonNull(copier).round();
+        Interruption obstacle = requireNonNull(copier).round();
         List<String> warnings = requireNonNull(copier).warnings();
-        hasStored = round.hasStoredPoint();
+        hasStored = obstacle == null;
+        isBlocked = obstacle != null && !Endpoint.isTemporary(obstacle);
         hasStarted |= hasStored;
         wellMs = hasStored ? site.endpoint().monotonicMs() : wellMs;
-        report(hasStored ? String.join("; ", warnings) : round.obstacle(), hasStored);
-        intervalMs = Math.max(INTERVAL_MS, round.partitions() / PARTITIONS_PER_MS);
+        report(
+            obstacle == null ? String.join("; ", warnings) : obstacle.toString(),
+            hasStored || isBlocked);
+        intervalMs =
+            Math.max(INTERVAL_MS, requireNonNull(copier).partitionCount() / PARTITIONS_PER_MS);
         // A copier that writes nothing would not notice that a rejoin has removed its obstacle.
         if (!hasStored && site.state().epoch() > claimedEpoch) {
           close();
@@ -96,7 +109,7 @@ public final class Following implements AutoCloseable {
   /// Runs rounds until one has stored a point.
   public void awaitPoint() {
     for (int round = 1; !step(); round++) {
-      if (round == ROUNDS_WITHOUT_POINT_MAX) {
+      if (round == ROUNDS_WITHOUT_POINT_MAX || isBlocked) {
         throw new ToolFailure(logged);
       }
     }
@@ -139,13 +152,14 @@ public final class Following implements AutoCloseable {
         && !(state.isPrimary() && state.source().id().isEmpty())) {
       return null;
     }
-    StandbyState other = StandbyState.parse(Copier.takePoint(source).state());
+    Point point = new Points(source, false).take("");
+    StandbyState other = StandbyState.parse(point.response().state());
     // The point may just have given this cluster its id.
     Pairing.requireDistinct(state.id().isEmpty() ? site.state() : state, other);
     if (Pairing.follows(other, state) && (state.isPrimary() || !other.isPrimary())) {
       return null;
     }
-    StandbyState.Source followed = followed(state, other);
+    StandbyState.Source followed = followed(state, other, point.response().mark());
     if (!followed.selection().equals(state.source().selection())) {
       checkNewSelection(TopicSelection.parse(followed.selection()));
     }
@@ -158,7 +172,7 @@ public final class Following implements AutoCloseable {
   }
 
   /// The stored options include this user, so that a switch by another user leaves it alone.
-  private StandbyState.Source followed(StandbyState state, StandbyState other) {
+  private StandbyState.Source followed(StandbyState state, StandbyState other, String mark) {
     StandbyState.Source stored = state.source();
     var options =
         CopierOptions.parse(wanted.options().isEmpty() ? stored.options() : wanted.options());
@@ -167,7 +181,8 @@ public final class Following implements AutoCloseable {
         other.id(),
         wanted.address(),
         wanted.selection().isEmpty() ? stored.selection() : wanted.selection(),
-        options.alsoKeeping(false, List.of(user)).text());
+        options.alsoKeeping(false, List.of(user)).text(),
+        state.isPrimary() ? mark : stored.mark());
   }
 
   private boolean isSuperseded(StandbyState state) {
@@ -178,8 +193,9 @@ public final class Following implements AutoCloseable {
 
   private boolean waitAs(StandbyState state) {
     hasStarted = true;
+    var _ = Promotion.finish(site);
     say(
-        "this cluster has the role %s; waiting until a switch or './barnabas standby rejoin' makes it a standby"
+        "this cluster has the role %s; waiting until a switch or a rejoin makes it a standby"
             .formatted(state.role().label()));
     return false;
   }
@@ -200,16 +216,17 @@ public final class Following implements AutoCloseable {
   private void checkNewStandby(StandbyState other, StandbyState.Source followed) {
     Set<String> own = site.topics().keySet();
     if (!own.isEmpty()) {
-      throw new ToolFailure(
-          "a new standby must have no topics, but this cluster has %s; -b names the standby, and --from its source"
-              .formatted(Names.list(own)));
+      throw new CopyFailure(
+          Cause.NOT_EMPTY,
+          "a new standby must have no topics, but this cluster has %s".formatted(Names.list(own)));
     }
     Pairing.requirePrimary(other);
     TopicSelection selection = TopicSelection.parse(followed.selection());
-    source.requireVisible("the primary's user", name -> FollowedTopics.selects(selection, name));
+    source.requireVisible(
+        "the primary's user",
+        name -> FollowedMetadata.selects(selection, name) || FollowedGroups.replays(name));
     new FollowedServices(source, site.endpoint()).check(selection);
-    new FollowedSettings(source, site.endpoint(), CopierOptions.parse(followed.options()), "")
-        .check();
+    FollowedMetadata.check(source, site.endpoint(), CopierOptions.parse(followed.options()));
     if (DefaultAccess.whyOpened(source, site.endpoint()) instanceof String reason) {
       throw new ToolFailure(reason + "; give both clusters the same value");
     }
@@ -219,7 +236,7 @@ public final class Following implements AutoCloseable {
   private void failed(ToolFailure failure) {
     try {
       if (!Claim.isFenced(failure)) {
-        report(String.valueOf(failure.getMessage()), false);
+        report(site.report().explain(failure), false);
       }
     } catch (ToolFailure unreported) {
       say("the standby's health can't be updated: " + unreported.getMessage());
@@ -228,9 +245,9 @@ public final class Following implements AutoCloseable {
   }
 
   /// Writes a lasting trouble to the log and to the standby's health.
-  private void report(String trouble, boolean hasStored) {
+  private void report(String trouble, boolean isLasting) {
     long nowMs = site.endpoint().monotonicMs();
-    if (!hasStored && hasStarted && nowMs - wellMs < TROUBLE_MS) {
+    if (!isLasting && hasStarted && nowMs - wellMs < TROUBLE_MS) {
       return;
     }
     say(trouble.isEmpty() ? "the standby is up to date, and can be promoted" : trouble);

@@ -1,10 +1,14 @@
 package barnabas.copy.standby;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.log.OpenTransactions;
 import barnabas.metadata.schema.StagedPoint;
+import barnabas.wire.DescribeProducersResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.TakeStandbyPointResponse.PointPartition;
 import barnabas.wire.Uuid;
@@ -13,7 +17,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The standby's last point. Every command finds it here, and so has read all its entries before it
@@ -63,6 +69,51 @@ public sealed interface LastPoint {
                 .toList());
   }
 
+  /// The transactions that are open in fenced partitions, with the outcomes that the point gives
+  /// them.
+  ///
+  /// @param last applied to these partitions; null aborts all
+  static OpenTransactions openTransactions(
+      @Nullable LastPoint last,
+      Endpoint standby,
+      Map<String, TopicDefinition> topics,
+      Map<TopicPartition, Long> ends) {
+    StagedPoint point =
+        last == null ? StagedPoint.DEFAULT : last.reachedPart(topics.values(), ends);
+    Map<Uuid, TopicDefinition> byId = PointReplay.byId(topics.values());
+    Map<Uuid, List<Long>> pointEnds = new HashMap<>();
+    point.topics().forEach(each -> pointEnds.put(each.topicId(), each.endOffsets()));
+    Map<TopicPartition, List<StagedPoint.DecidedCommit>> commits =
+        point.commits().stream()
+            .collect(
+                Collectors.groupingBy(
+                    each ->
+                        new TopicPartition(
+                            requireNonNull(byId.get(each.topicId())).name(), each.partition())));
+    return OpenTransactions.of(
+        standby,
+        topics,
+        ends.keySet(),
+        (partition, open) ->
+            commits.getOrDefault(partition, List.of()).stream()
+                .filter(
+                    each ->
+                        each.producerId() == open.producerId()
+                            && !isNextOfProducer(
+                                open,
+                                requireNonNull(pointEnds.get(each.topicId()))
+                                    .get(each.partition())))
+                .mapToLong(StagedPoint.DecidedCommit::decidedMs)
+                .findFirst()
+                .orElse(-1));
+  }
+
+  /// A transaction that begins after the point is not the one that the point has committed.
+  private static boolean isNextOfProducer(
+      DescribeProducersResponse.ProducerState open, long pointEnd) {
+    return open.currentTxnStartOffset() >= pointEnd;
+  }
+
   record Readable(PointReplay replay, PointReplay.Preview preview) implements LastPoint {
     @Override
     public StagedPoint point() {
@@ -86,14 +137,14 @@ public sealed interface LastPoint {
   /// @param topics all of the standby. They are read after the point, which may cover new ones
   /// @return null if there is none
   static @Nullable LastPoint of(
-      Endpoint standby, Staging staging, Supplier<Collection<TopicDefinition>> topics) {
+      Endpoint standby, Staging staging, Supplier<SortedMap<String, TopicDefinition>> topics) {
     Staging.Stored stored = null;
     try {
       stored = staging.lastPoint();
       if (stored == null) {
         return null;
       }
-      var replay = new PointReplay(staging, stored, List.copyOf(topics.get()));
+      var replay = new PointReplay(staging, stored, topics.get());
       return new Readable(replay, replay.preview(standby));
     } catch (ToolFailure failure) {
       if (failure.code() != ErrorCode.CORRUPT_MESSAGE) {

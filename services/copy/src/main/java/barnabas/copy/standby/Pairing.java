@@ -1,6 +1,8 @@
 package barnabas.copy.standby;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.wire.ErrorCode;
@@ -26,7 +28,7 @@ final class Pairing {
   static void requireSource(StandbyState standby, StandbyState source) {
     if (!follows(standby, source)) {
       throw new ToolFailure(
-          "this cluster is the standby of %s, and --from names another cluster, or one that was reinstalled"
+          "this cluster is the standby of %s, and the source is another cluster, or was reinstalled"
               .formatted(standby.source().address()));
     }
     boolean isClosedBySwitch =
@@ -52,8 +54,8 @@ final class Pairing {
 
   static void requireDistinct(StandbyState one, StandbyState other) {
     if (!one.id().isEmpty() && one.id().equals(other.id())) {
-      throw ToolFailure.usage(
-          "--from and -b name the same cluster, or clones of one; --from names the primary, and -b the standby");
+      throw new CopyFailure(
+          Cause.SAME_CLUSTER, "both addresses name the same cluster, or clones of one");
     }
   }
 }

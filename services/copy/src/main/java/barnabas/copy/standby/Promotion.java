@@ -2,36 +2,38 @@ package barnabas.copy.standby;
 
 import static java.util.Objects.requireNonNull;
 
-import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
-import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.state.KeptGroups;
-import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.metadata.schema.StagedPoint;
-import barnabas.world.Invariant;
-import java.util.ArrayList;
-import java.util.Collection;
+import barnabas.wire.DescribeProducersResponse;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a standby a primary at its last point, without the source. Each step can be repeated, and
 /// producers are refused until the last one.
 ///
 /// @param isForced whether to go on without a complete point
-public record Promotion(Site site, KeptGroups kept, boolean isForced) {
-
-  private record Promoted(long partitionsWithAborts, int sourceLeaderEpoch) {}
+/// @param isLossless whether the source is closed, and has nothing beyond the last point
+public record Promotion(Site site, KeptGroups kept, boolean isForced, boolean isLossless) {
+  /// @param pending the partitions that refuse clients until [#finish] has found them available
+  public record Outcome(long partitionsWithAborts, SortedSet<TopicPartition> pending) {}
 
   /// The role PROMOTING can't be given up again, so the obstacles are looked for before it is
   /// taken.
-  public long run() {
+  public Outcome run() {
     StandbyState state = site.state();
     if (!state.isPrimary() && state.role() != Role.PROMOTING) {
       PromotionPlan.of(site).require(kept, isForced);
@@ -40,94 +42,121 @@ public record Promotion(Site site, KeptGroups kept, boolean isForced) {
   }
 
   /// @param checked a state in which [PromotionPlan#require] has passed
-  /// @return the number of partitions in which a transaction was aborted
-  public long run(StandbyState checked) {
-    StandbyState state = checked;
-    var promoted = new Promoted(0, 0);
-    if (!state.isPrimary()) {
+  public Outcome run(StandbyState checked) {
+    long aborts = 0;
+    if (!checked.isPrimary()) {
       site.endpoint().requireVisible("this user", Site::isCopied);
-      // The open transactions of a closing primary still have their coordinators.
-      if (state.role() != Role.CLOSING) {
-        try (Claim claim = site.claim(state, Role.PROMOTING, state.source())) {
-          promoted = promote(claim);
-          state = claim.state();
+      if (checked.role() == Role.CLOSING) {
+        // Its open transactions still have their coordinators.
+        site.open(checked, 0);
+      } else {
+        try (Claim claim = site.claim(checked, Role.PROMOTING, checked.source())) {
+          aborts = promote(claim, checked.role() == Role.CLOSED);
         }
       }
-      state = site.open(state, promoted.sourceLeaderEpoch);
     }
-    try (Claim claim = site.join(state)) {
-      Staging.delete(claim);
-    }
-    return promoted.partitionsWithAborts;
+    Outcome rest = finish(site);
+    return new Outcome(aborts + rest.partitionsWithAborts, rest.pending);
   }
 
-  private Promoted promote(Claim claim) {
-    Endpoint standby = claim.endpoint();
+  /// Sends the promotion's requests in forms that change nothing.
+  public static void requirePermissions(Site site) {
+    StandbyState state = site.state();
+    site.store(state.next(Role.PROMOTING, site.holder(), state.source()), true);
+    SortedMap<String, TopicDefinition> topics = site.topics();
+    site.endpoint()
+        .<SortedMap<TopicPartition, List<DescribeProducersResponse.ProducerState>>>ask(
+            (one, reply) ->
+                one.describeProducers(TopicDefinition.partitionsOf(topics.values()), reply));
+    Map<String, SortedMap<String, @Nullable String>> unchanged = new TreeMap<>();
+    topics.keySet().forEach(name -> unchanged.put(name, new TreeMap<>()));
+    if (!unchanged.isEmpty()) {
+      site.endpoint()
+          .<AlterConfigsResourceResponse>ask(
+              (one, reply) -> one.validating().configs().alterTopics(unchanged, reply));
+    }
+    // Empty appends in the copier's epoch change nothing, and fence nobody.
+    try (var same = site.join(state)) {
+      same.fence(topics.values());
+    }
+  }
+
+  /// Finishes the pending partitions of a promoted cluster that are available now. The last point
+  /// is deleted when none is left.
+  static Outcome finish(Site site) {
+    var outcome = new Outcome(0, new TreeSet<>());
+    StandbyState state = site.state();
+    if (!state.isPrimary() || !Staging.exists(site.endpoint())) {
+      return outcome;
+    }
+    SortedSet<TopicPartition> pending = PartitionPromotion.pendingOf(site.topics().values());
+    if (!pending.isEmpty() && Site.unwritable(site.endpoint()).containsAll(pending)) {
+      return new Outcome(0, pending);
+    }
+    // A command that has read the same list must not close these partitions again.
+    try (Claim claim =
+        pending.isEmpty() ? site.join(state) : site.claim(state, Role.PRIMARY, state.source())) {
+      if (!pending.isEmpty()) {
+        SortedMap<String, TopicDefinition> topics = site.topics();
+        Staging staging = requireNonNull(Staging.toRead(claim.endpoint()));
+        outcome =
+            new PartitionPromotion(
+                    claim, LastPoint.of(claim.endpoint(), staging, () -> topics), topics)
+                .run(PartitionPromotion.pendingOf(topics.values()), true);
+      }
+      if (outcome.pending.isEmpty()) {
+        Staging.delete(claim);
+      }
+      return outcome;
+    }
+  }
+
+  /// @return the number of partitions in which a transaction was aborted
+  private long promote(Claim claim, boolean wasClosed) {
     Staging staging = Staging.open(claim);
-    Collection<TopicDefinition> before = site.topics().values();
-    claim.fence(before);
-    LastPoint last = LastPoint.of(standby, staging, () -> before);
+    SortedMap<String, TopicDefinition> before = site.topics();
+    Set<TopicPartition> unavailable = Site.unwritable(claim.endpoint());
+    claim.fence(before.values(), each -> !unavailable.contains(each));
+    LastPoint last = LastPoint.of(claim.endpoint(), staging, () -> before);
     String fault = last == null ? PromotionPlan.NO_POINT : last.fault();
     if (!fault.isEmpty() && !isForced) {
-      throw new ToolFailure(PromotionPlan.whyTorn(fault));
+      throw PromotionPlan.torn(fault);
     }
-    Collection<TopicDefinition> topics =
+    SortedMap<String, TopicDefinition> topics =
         last instanceof LastPoint.Readable readable ? applyPoint(before, claim, readable) : before;
-    SortedMap<TopicPartition, Long> ends = claim.fence(topics);
-    StagedPoint point = last == null ? StagedPoint.DEFAULT : last.reachedPart(topics, ends);
-    var open = OpenTransactions.of(standby, topics, point);
-    rememberEnds(claim, topics, ends, open);
-    open.end(standby, ends);
-    Invariant.check(
-        OpenTransactions.of(standby, topics, StagedPoint.DEFAULT).open().isEmpty(),
-        "no transaction may stay open without a coordinator",
-        claim.state());
-    return new Promoted(
-        open.partitionsWithAborts(),
-        point.topics().stream().flatMap(each -> each.leaderEpochs().stream()).reduce(0, Math::max));
+    // A closed primary that is opened again has all its records.
+    boolean isOriginal =
+        wasClosed && topics.values().stream().allMatch(each -> Site.sourceIdOf(each).isEmpty());
+    Outcome outcome =
+        new PartitionPromotion(claim, last, topics)
+            .run(TopicDefinition.partitionsOf(topics.values()), !isLossless && !isOriginal);
+    site.open(
+        claim.state(),
+        (last == null ? StagedPoint.DEFAULT : last.point())
+            .topics().stream().flatMap(each -> each.leaderEpochs().stream()).reduce(0, Math::max));
+    return outcome.partitionsWithAborts;
   }
 
+  /// Applies all but the batches.
+  ///
   /// @return the topics that the standby has afterwards
-  private Collection<TopicDefinition> applyPoint(
-      Collection<TopicDefinition> topics, Claim claim, LastPoint.Readable last) {
-    var replay = new PointReplay(last.replay().staging(), last.replay().stored(), topics);
-    PointReplay.Result result = replay.apply(claim, last.preview().incomplete());
-    SortedMap<String, String> refused = result.refusedGroups();
+  private SortedMap<String, TopicDefinition> applyPoint(
+      SortedMap<String, TopicDefinition> before, Claim claim, LastPoint.Readable last) {
+    MetadataChanges.Result changed = MetadataChanges.of(last.point()).apply(claim, before);
+    if (!changed.refusals().isEmpty() && !isForced) {
+      throw new CopyFailure(Cause.REFUSED_SETTINGS, changed.refusals().getFirst());
+    }
+    changed.refusals().forEach(site.report()::note);
+    SortedMap<String, String> refused =
+        new PointReplay(last.replay().staging(), last.replay().stored(), changed.topics())
+            .updateGroups(claim, last.preview().groups());
     refused.keySet().removeIf(kept::has);
     if (!refused.isEmpty()) {
-      throw new ToolFailure(
-          "the groups %s refuse their offsets (%s); remove the cause or name them with --keep-offsets, and run this command again"
+      throw new CopyFailure(
+          Cause.REFUSED_OFFSETS,
+          "the groups %s refuse their offsets (%s)"
               .formatted(Names.list(refused.keySet()), refused.firstEntry().getValue()));
     }
-    return result.topics();
-  }
-
-  /// Stores up to where each topic equals its source, for dead letters, queries, tables and the
-  /// rejoin. A topic that follows nothing any more has got that in an earlier attempt.
-  private static void rememberEnds(
-      Claim claim,
-      Collection<TopicDefinition> topics,
-      Map<TopicPartition, Long> ends,
-      OpenTransactions open) {
-    SortedMap<String, SortedMap<String, @Nullable String>> changes = new TreeMap<>();
-    for (TopicDefinition topic : topics) {
-      String sourceId = FollowedTopics.sourceIdOf(topic);
-      if (sourceId.isEmpty()) {
-        continue;
-      }
-      List<Long> copied = new ArrayList<>();
-      List<Long> stable = new ArrayList<>();
-      for (TopicPartition partition : topic.partitions()) {
-        copied.add(requireNonNull(ends.get(partition)));
-        stable.add(open.firstAborted(partition).orElse(copied.getLast()));
-      }
-      SortedMap<String, @Nullable String> change = new TreeMap<>();
-      change.put(StandbyState.SOURCE_TOPIC_ID, null);
-      change.put(StandbyState.DIVERGENCE, null);
-      change.put(
-          TopicSettings.FORMER_IDS, topic.formerIds().configOfCopy(sourceId, copied, stable));
-      changes.put(topic.name(), change);
-    }
-    claim.endpoint().configure(changes);
+    return changed.topics();
   }
 }

@@ -1,6 +1,8 @@
 package barnabas.copy.standby;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.state.GroupOffsets;
@@ -9,11 +11,14 @@ import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.metadata.schema.StagedGroup;
 import barnabas.metadata.schema.StagedPoint;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +39,15 @@ public record PromotionPlan(
 
   static final String NO_POINT = "the first copy is not complete";
 
+  /// A copier stores a point at least this often, unless its rounds are slow.
+  private static final long ALIVE_MS = 5_000;
+
+  /// A point's time is that of its round's start, so only a far older point shows a lasting
+  /// silence.
+  private static final long SILENT_MS = 60_000;
+
+  private static final long POLL_MS = 250;
+
   public static PromotionPlan of(Site site) {
     return site.readBesideCopier(PromotionPlan::read, plan -> plan.fault.isEmpty());
   }
@@ -42,8 +56,7 @@ public record PromotionPlan(
     StandbyState state = site.state();
     Endpoint standby = site.endpoint();
     Staging staging = Staging.toRead(standby);
-    LastPoint found =
-        staging == null ? null : LastPoint.of(standby, staging, () -> site.topics().values());
+    LastPoint found = staging == null ? null : LastPoint.of(standby, staging, () -> site.topics());
     if (!(found instanceof LastPoint.Readable last)) {
       String fault = found == null ? NO_POINT : found.fault();
       return new PromotionPlan(state, null, fault, List.of(), new TreeSet<>());
@@ -52,11 +65,7 @@ public record PromotionPlan(
     SortedSet<String> busy = GroupOffsets.knownToRunIn(standby);
     busy.retainAll(preview.groups().stream().map(StagedGroup::groupId).collect(Collectors.toSet()));
     return new PromotionPlan(
-        state,
-        last.point(),
-        preview.fault(),
-        List.copyOf(last.replay().uncovered(last.replay().topics())),
-        busy);
+        state, last.point(), preview.fault(), List.copyOf(last.replay().uncovered()), busy);
   }
 
   public static boolean isStandby(StandbyState state) {
@@ -65,44 +74,81 @@ public record PromotionPlan(
         || state.role() == Role.PROMOTING;
   }
 
-  /// Why the promotion would be refused.
-  ///
   /// @param isForced whether torn transactions are accepted
-  public List<String> obstacles(KeptGroups kept, boolean isForced) {
-    List<String> all = new ArrayList<>();
+  /// @throws ToolFailure if the promotion would be refused
+  public void require(KeptGroups kept, boolean isForced) {
     if (state.isPrimary()) {
-      all.add(whyNoStandby(state));
+      throw new ToolFailure(whyNoStandby(state));
     } else if (!isForced && !isStandby(state)) {
-      all.add(
-          "a switch or a rejoin has closed this cluster; finish or cancel that. If the other cluster is lost, --force opens this one");
+      throw new CopyFailure(Cause.CLOSED, "a switch or a rejoin has closed this cluster");
     } else if (!isForced && !fault.isEmpty()) {
-      all.add(whyTorn(fault));
+      throw torn(fault);
     }
-    List<String> busy = busyGroups.stream().filter(group -> !kept.has(group)).toList();
-    if (!busy.isEmpty()) {
-      all.add(whyBusy(busy));
-    }
-    return all;
+    requireNotBusy(busyGroups, kept);
   }
 
-  /// @throws ToolFailure with the first of the [#obstacles]
-  public void require(KeptGroups kept, boolean isForced) {
-    List<String> all = obstacles(kept, isForced);
-    if (!all.isEmpty()) {
-      throw new ToolFailure(all.getFirst());
+  /// Whether the copier has just had an answer from the primary.
+  public boolean isFresh(long nowMs) {
+    return point != null && nowMs - point.timeMs() < silenceMs();
+  }
+
+  /// The plan once the copier has stopped storing points.
+  ///
+  /// @throws ToolFailure if it goes on
+  public PromotionPlan afterSilence(Site site) {
+    Endpoint standby = site.endpoint();
+    if (point == null || standby.wallMs() - point.timeMs() >= SILENT_MS + silenceMs()) {
+      return this;
+    }
+    awaitSilence(
+        () -> of(site).point instanceof StagedPoint next ? next.timeMs() : 0,
+        silenceMs(),
+        standby::monotonicMs,
+        standby::pause);
+    return of(site);
+  }
+
+  private long silenceMs() {
+    return Math.max(ALIVE_MS, point == null ? 0 : Math.min(SILENT_MS, 2 * point.roundMs()));
+  }
+
+  /// Waits until no point has arrived for some time. A point that was under way when the primary
+  /// failed may still be stored, so only a second new point shows that the primary runs.
+  static void awaitSilence(
+      LongSupplier pointTimeMs, long silenceMs, LongSupplier nowMs, LongConsumer pause) {
+    Set<Long> times = new HashSet<>();
+    long arrivedMs = 0;
+    while (true) {
+      if (times.add(pointTimeMs.getAsLong())) {
+        arrivedMs = nowMs.getAsLong();
+      }
+      if (times.size() > 2) {
+        throw new CopyFailure(
+            Cause.PRIMARY_ANSWERS,
+            "the primary still answers the copier, and would go on accepting records");
+      } else if (nowMs.getAsLong() - arrivedMs >= silenceMs) {
+        return;
+      }
+      pause.accept(POLL_MS);
+    }
+  }
+
+  static CopyFailure torn(String fault) {
+    return new CopyFailure(
+        Cause.NO_WHOLE_POINT, fault + ", so transactions may be torn and groups wrong");
+  }
+
+  static void requireNotBusy(Collection<String> groups, KeptGroups kept) {
+    List<String> busy = groups.stream().filter(each -> !kept.has(each)).toList();
+    if (!busy.isEmpty()) {
+      throw new CopyFailure(
+          Cause.BUSY_GROUPS,
+          "the groups %s have members here, and so can't get the source's offsets"
+              .formatted(Names.list(busy)));
     }
   }
 
   public static String whyNoStandby(StandbyState state) {
     return "this cluster is not a standby, but has the role " + state.role().label();
-  }
-
-  static String whyTorn(String fault) {
-    return fault + ", so transactions may be torn and groups wrong; --force promotes what there is";
-  }
-
-  static String whyBusy(Collection<String> groups) {
-    return "the groups %s have members here, and so can't get the source's offsets; stop the members, or name the groups with --keep-offsets"
-        .formatted(Names.list(groups));
   }
 }

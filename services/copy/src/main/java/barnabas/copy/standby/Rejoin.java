@@ -1,15 +1,19 @@
 package barnabas.copy.standby;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.client.StandbyAdmin;
+import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.cluster.TopicSelection;
+import barnabas.copy.log.Comparison;
+import barnabas.copy.log.Histories;
 import barnabas.copy.state.GroupOffsets;
+import barnabas.copy.state.Point;
+import barnabas.copy.state.Points;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
-import barnabas.metadata.schema.StagedPoint;
-import barnabas.wire.TakeStandbyPointResponse;
-import barnabas.wire.TakeStandbyPointResponse.PointPartition;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,32 +57,36 @@ public record Rejoin(Site site, Site source, String sourceAddress) {
     }
     StandbyState.Source followed = followed(state);
     try (Claim claim = new Closing(site).close(state, followed)) {
-      StagedPoint point = applyLastPoint(claim);
+      Staging staging = Staging.exists(claim.endpoint()) ? Staging.open(claim) : null;
+      LastPoint last = applyLastPoint(claim, staging);
+      Point present =
+          new Points(source.endpoint(), false).take(last == null ? "" : last.point().historyMark());
       List<TopicDivergence> topics = compare(followed, saver == null);
       List<TopicDivergence> diverged =
           topics.stream().filter(TopicDivergence::hasDiverged).toList();
       Map<TopicDivergence, Long> saved =
-          diverged.isEmpty() ? Map.of() : save(claim, diverged, point, saver);
+          diverged.isEmpty() ? Map.of() : save(claim, diverged, last, saver);
       SortedMap<String, SortedMap<String, @Nullable String>> links = new TreeMap<>();
       for (TopicDivergence each : topics) {
         if (!each.hasDiverged()
             && each.atSource() instanceof TopicDefinition original
-            && !FollowedTopics.sourceIdOf(each.topic()).equals(original.id())) {
+            && !Site.sourceIdOf(each.topic()).equals(original.id())) {
           links.put(
               original.name(), new TreeMap<>(Map.of(StandbyState.SOURCE_TOPIC_ID, original.id())));
         }
       }
-      if (!diverged.isEmpty() || !links.isEmpty()) {
-        Staging.delete(claim);
-      }
-      if (diverged.isEmpty() && !links.isEmpty() && isAtPromotion(topics, followed)) {
-        storeFirstPoint(claim, topics);
+      if (!diverged.isEmpty() || !links.isEmpty() || present.history() != Comparison.Result.EQUAL) {
+        forgetHistory(claim, staging, last);
       }
       claim.delete(diverged.stream().map(TopicDivergence::topic).toList());
       claim.endpoint().configure(links);
       var next =
           new StandbyState.Source(
-              source.state().id(), sourceAddress, followed.selection(), followed.options());
+              source.state().id(),
+              sourceAddress,
+              followed.selection(),
+              followed.options(),
+              present.response().mark());
       site.store(claim.state().next(Role.STANDBY, site.holder(), next), false);
       // Until its session expires, a dead member would make its group refuse the source's offsets.
       GroupOffsets.evictAll(site.endpoint(), "the cluster has become a standby", site.report());
@@ -106,8 +114,8 @@ public record Rejoin(Site site, Site source, String sourceAddress) {
     Pairing.requireDistinct(own, other);
     Pairing.requirePrimary(other);
     if (!Pairing.areRelated(own, other)) {
-      throw new ToolFailure(
-          "neither cluster has been the standby of the other; a new standby begins with './barnabas standby follow'");
+      throw new CopyFailure(
+          Cause.UNRELATED_CLUSTERS, "neither cluster has been the standby of the other");
     } else if (own.role() == Role.SWITCHING || own.role() == Role.PROMOTING) {
       throw new ToolFailure(
           "this cluster has the role %s; first finish or cancel that"
@@ -125,26 +133,33 @@ public record Rejoin(Site site, Site source, String sourceAddress) {
         : own.source();
   }
 
+  /// Discards the last point and the transactional ids. The first point replaces the settings, and
+  /// the offsets of the groups that this cluster has from its time as a primary, or from its
+  /// source.
+  private void forgetHistory(Claim claim, @Nullable Staging staging, @Nullable LastPoint last) {
+    claim.endpoint().<Boolean>ask((one, reply) -> new StandbyAdmin(one).forgetTransactions(reply));
+    Staging.restart(
+        claim,
+        staging == null
+            ? GroupOffsets.groupsOf(claim.endpoint()).stream().map(each -> each.groupId()).toList()
+            : staging.copiedGroups(last == null ? null : last.point()));
+  }
+
   /// A standby's staged records are committed, and may be the only copy.
-  private StagedPoint applyLastPoint(Claim claim) {
-    Staging staging = Staging.toRead(claim.endpoint()) == null ? null : Staging.open(claim);
-    if (!(lastPoint(staging) instanceof LastPoint.Readable last)) {
-      return StagedPoint.DEFAULT;
+  private @Nullable LastPoint applyLastPoint(Claim claim, @Nullable Staging staging) {
+    LastPoint last = lastPoint(staging);
+    if (last instanceof LastPoint.Readable read) {
+      read.replay().apply(claim, each -> !read.preview().incomplete().contains(each));
     }
-    last.replay().apply(claim, last.preview().incomplete());
-    return last.point();
+    return last;
   }
 
   /// @throws ToolFailure if it is damaged, since its records would not be saved
   private @Nullable LastPoint lastPoint(@Nullable Staging staging) {
-    LastPoint last =
-        staging == null
-            ? null
-            : LastPoint.of(site.endpoint(), staging, () -> site.topics().values());
+    LastPoint last = staging == null ? null : LastPoint.of(site.endpoint(), staging, site::topics);
     if (last instanceof LastPoint.Damaged) {
-      throw new ToolFailure(
-          last.fault()
-              + ", and may have the only copy of some records; to give those up, run './barnabas standby promote --force' here, and rejoin with --undo-promotion");
+      throw new CopyFailure(
+          Cause.DAMAGED_POINT, last.fault() + ", and may have the only copy of some records");
     }
     return last;
   }
@@ -152,16 +167,17 @@ public record Rejoin(Site site, Site source, String sourceAddress) {
   private Map<TopicDivergence, Long> save(
       Claim claim,
       List<TopicDivergence> diverged,
-      StagedPoint point,
+      @Nullable LastPoint last,
       @Nullable ToLongFunction<UnsentRecords> saver) {
     List<TopicDefinition> definitions = diverged.stream().map(TopicDivergence::topic).toList();
     if (saver == null) {
-      throw new ToolFailure(
-          "%s has records that the primary lacks; './barnabas standby rejoin' saves them"
-              .formatted(definitions.getFirst().name()));
+      throw new CopyFailure(
+          Cause.STANDBY_DIVERGED,
+          "%s has records that the primary lacks".formatted(definitions.getFirst().name()));
     }
-    OpenTransactions.of(claim.endpoint(), definitions, point)
-        .end(claim.endpoint(), claim.fence(definitions));
+    Map<TopicPartition, Long> ends = claim.fence(definitions);
+    LastPoint.openTransactions(last, claim.endpoint(), site.topics(), ends)
+        .end(claim.endpoint(), ends, claim.endpoint().wallMs());
     Map<TopicDivergence, Long> saved = new LinkedHashMap<>();
     var markers = new SourceMarkers(source.endpoint(), site.report(), diverged);
     diverged.forEach(
@@ -175,43 +191,9 @@ public record Rejoin(Site site, Site source, String sourceAddress) {
     own.keySet().removeIf(name -> !selection.needs(name));
     // A topic that is only hidden must not count as deleted.
     source.endpoint().requireVisible("the primary's user", own::containsKey);
-    return TopicDivergence.of(site.endpoint(), own, source.endpoint(), source.topics(), isOfSwitch);
-  }
-
-  /// Whether this cluster has exactly what the source had when it was promoted.
-  private boolean isAtPromotion(List<TopicDivergence> topics, StandbyState.Source followed) {
-    TopicSelection selection = TopicSelection.parse(followed.selection());
-    long atSource = source.topics().keySet().stream().filter(selection::needs).count();
-    return topics.size() == atSource && topics.stream().allMatch(TopicDivergence::isAtPromotion);
-  }
-
-  /// With it, the cluster can be promoted again before a copier has run.
-  private void storeFirstPoint(Claim claim, List<TopicDivergence> topics) {
-    TakeStandbyPointResponse present = Copier.takePoint(source.endpoint());
-    Map<String, List<Integer>> epochs = new HashMap<>();
-    present
-        .topics()
-        .forEach(
-            each ->
-                epochs.put(
-                    each.name(),
-                    each.partitions().stream().map(PointPartition::leaderEpoch).toList()));
-    List<StagedPoint.CoveredTopic> covered =
-        topics.stream()
-            .map(
-                each ->
-                    new StagedPoint.CoveredTopic(
-                        each.topic().topicId(),
-                        each.ends(),
-                        epochs.getOrDefault(each.topic().name(), List.of())))
-            .toList();
-    Staging staging = Staging.open(claim);
-    staging.store(
-        StagedPoint.DEFAULT
-            .withTimeMs(source.state().sinceMs())
-            .withFirstOffset(staging.nextOffset())
-            .withTopics(covered)
-            .withIncarnations(present.incarnations()),
-        present.nextProducerId());
+    return TopicDivergence.of(
+        new Histories.Side(site.endpoint(), own),
+        new Histories.Side(source.endpoint(), source.topics()),
+        isOfSwitch);
   }
 }

@@ -4,6 +4,8 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.StandbyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
@@ -17,11 +19,12 @@ import barnabas.wire.AlterStandbyResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.SqlNames;
 import barnabas.wire.Uuid;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -86,11 +89,22 @@ public record Site(
   /// @throws ToolFailure unless this user sees all topics, and all partitions accept appends
   public void requireWritable() {
     endpoint.requireVisible("this user", Site::isCopied);
+    SortedSet<TopicPartition> lacking = unwritable(endpoint);
+    if (!lacking.isEmpty()) {
+      throw new CopyFailure(
+          Cause.UNAVAILABLE_PARTITIONS,
+          ErrorCode.NOT_ENOUGH_REPLICAS,
+          "%s lack a leader or replicas in sync".formatted(Names.list(lacking)));
+    }
+  }
+
+  /// The partitions that can't commit an append now.
+  static SortedSet<TopicPartition> unwritable(Endpoint endpoint) {
     Topology cluster = endpoint.describe();
     SortedMap<String, String> minimums =
         endpoint.ask(
             (one, reply) -> one.configs().ofTopics(cluster.topics().keySet(), MinIsr.KEY, reply));
-    List<TopicPartition> lacking = new ArrayList<>();
+    SortedSet<TopicPartition> lacking = new TreeSet<>();
     for (Topology.Topic topic : cluster.topics().values()) {
       int minimum = Integer.parseInt(minimums.getOrDefault(topic.name(), "1").strip());
       for (int index = 0; index < topic.partitions().size(); index++) {
@@ -102,12 +116,7 @@ public record Site(
         }
       }
     }
-    if (!lacking.isEmpty()) {
-      throw new ToolFailure(
-          ErrorCode.NOT_ENOUGH_REPLICAS,
-          "%s lack a leader or replicas in sync; './barnabas cluster' says what to do"
-              .formatted(Names.list(lacking)));
-    }
+    return lacking;
   }
 
   /// Runs a read of several requests while a copier may go on. The copier can spoil such a read:
@@ -183,6 +192,11 @@ public record Site(
                     new TreeMap<>(),
                     new TreeMap<>()))
         .toList();
+  }
+
+  /// The id of the source's topic that a topic follows; empty if it follows none.
+  static String sourceIdOf(TopicDefinition copy) {
+    return copy.config(StandbyState.SOURCE_TOPIC_ID);
   }
 
   /// Groups and transactions are copied by their results, and SQL's election names brokers.

@@ -2,13 +2,13 @@ package barnabas.copy.standby;
 
 import static java.util.Objects.requireNonNull;
 
-import barnabas.admin.records.CheckedBatches;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.BatchStream;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.log.FetchLoop;
 import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import java.util.HashMap;
@@ -16,9 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Gatherers;
 
 /// Finds how the source has ended the transactions that were open where its logs part from this
 /// cluster's. Owned by the command's thread.
@@ -26,10 +24,6 @@ import java.util.stream.Gatherers;
 /// A promotion writes its markers directly at those offsets. So a few fetches of many partitions
 /// find nearly all, and only the rest costs round trips for each partition.
 public final class SourceMarkers {
-  private static final int PARTITIONS_PER_FETCH = 250;
-
-  /// Holds about 200 markers.
-  private static final int PARTITION_BYTES = 16 << 10;
 
   /// A promotion writes one marker for each open transaction.
   private static final int SCANNED_OFFSETS_MAX = 100_000;
@@ -55,9 +49,16 @@ public final class SourceMarkers {
         }
       }
     }
-    ends.entrySet().stream()
-        .gather(Gatherers.windowFixed(PARTITIONS_PER_FETCH))
-        .forEach(this::fetch);
+    FetchLoop.peek(
+        source,
+        ends,
+        (partition, batches) ->
+            batches.stream()
+                .filter(
+                    batch ->
+                        batch.baseOffset()
+                            < requireNonNull(ends.get(partition)).offset() + SCANNED_OFFSETS_MAX)
+                .forEach(batch -> note(partition, batch)));
   }
 
   /// Whether the source has committed a producer's transaction that was open at the common end.
@@ -66,22 +67,6 @@ public final class SourceMarkers {
       scan(topic, partition);
     }
     return of(partition).getOrDefault(producerId, false);
-  }
-
-  private void fetch(List<Map.Entry<TopicPartition, CopyAdmin.Position>> part) {
-    Map<TopicPartition, CopyAdmin.Position> positions = new TreeMap<>();
-    part.forEach(each -> positions.put(each.getKey(), each.getValue()));
-    var limits =
-        new CopyAdmin.Limits(false, 0, PARTITIONS_PER_FETCH * PARTITION_BYTES, 0, PARTITION_BYTES);
-    SortedMap<TopicPartition, CopyAdmin.Fetched> all =
-        source.ask((one, reply) -> new CopyAdmin(one).fetch(positions, limits, reply));
-    all.forEach(
-        (partition, fetched) -> {
-          long from = requireNonNull(positions.get(partition)).offset();
-          CheckedBatches.of(partition, from, fetched).all().stream()
-              .filter(batch -> batch.baseOffset() < from + SCANNED_OFFSETS_MAX)
-              .forEach(batch -> note(partition, batch));
-        });
   }
 
   private void scan(TopicDivergence topic, TopicPartition partition) {

@@ -10,9 +10,12 @@ import barnabas.client.Topology;
 import barnabas.copy.cluster.BatchStream;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.log.Appends;
+import barnabas.copy.state.GroupOffsets;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.schema.StagedBatches;
 import barnabas.metadata.schema.StagedEntry;
+import barnabas.metadata.schema.StagedGroup;
 import barnabas.metadata.schema.StagedPoint;
 import barnabas.record.BatchBuilder;
 import barnabas.record.Record;
@@ -23,10 +26,15 @@ import barnabas.wire.Reader;
 import barnabas.wire.Writer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -93,12 +101,16 @@ public final class Staging {
         : null;
   }
 
+  static boolean exists(Endpoint cluster) {
+    return find(cluster) != null;
+  }
+
   /// Creates the topic if need be, and fences its earlier writers.
   static Staging open(Claim claim) {
     Endpoint cluster = claim.endpoint();
     TopicDefinition topic = find(cluster);
     if (topic == null) {
-      short replicas = (short) Math.min(REPLICAS, cluster.describe().brokers().size());
+      short replicas = (short) Math.min(REPLICAS, cluster.brokerCount());
       cluster.<CreatableTopicResult>ask(
           BlockingAdmin.unless(
               List.of(ErrorCode.TOPIC_ALREADY_EXISTS),
@@ -116,6 +128,44 @@ public final class Staging {
   /// Discards all points. The cluster can't be promoted until it has a new one.
   static void delete(Claim claim) {
     claim.delete(Stream.ofNullable(find(claim.endpoint())).toList());
+  }
+
+  /// The same, but the next first point removes the offsets of these groups unless the source has
+  /// them.
+  static Staging restart(Claim claim, Collection<String> groups) {
+    delete(claim);
+    Staging staging = open(claim);
+    groups.forEach(id -> staging.add(StagedGroup.DEFAULT.withGroupId(id).withReplaces(true)));
+    staging.flush();
+    return staging;
+  }
+
+  /// The cluster's groups whose offsets are not its own.
+  ///
+  /// @param last null if there is no point
+  SortedSet<String> copiedGroups(@Nullable StagedPoint last) {
+    SortedSet<String> ids = new TreeSet<>();
+    if (last == null) {
+      read(
+          startOffset(),
+          endOffset,
+          (_, entry) -> {
+            if (entry instanceof StagedGroup group && !group.groupId().isEmpty()) {
+              ids.add(group.groupId());
+            }
+          });
+    } else {
+      Set<Long> hashes = new HashSet<>(last.groups());
+      GroupOffsets.groupsOf(cluster).stream()
+          .map(each -> each.groupId())
+          .filter(id -> hashes.contains(FollowedGroups.hash(id)))
+          .forEach(ids::add);
+    }
+    return ids;
+  }
+
+  private long startOffset() {
+    return requireNonNull(cluster.startOffsets(List.of(PARTITION)).get(PARTITION));
   }
 
   private static @Nullable TopicDefinition find(Endpoint cluster) {
@@ -173,8 +223,15 @@ public final class Staging {
     trimmedMs = trims ? point.timeMs() : trimmedMs;
     append(batch, trims ? point.firstOffset() : 0);
     appends.flush();
-    boolean hasAll = recent.size() == offset - point.firstOffset();
-    var stored = new Stored(point, offset, hasAll ? List.copyOf(recent) : null);
+    long count = offset - point.firstOffset();
+    boolean hasAll = count <= recent.size();
+    var stored =
+        new Stored(
+            point,
+            offset,
+            hasAll
+                ? List.copyOf(recent.subList(recent.size() - (int) count, recent.size()))
+                : null);
     recent.clear();
     recentBytes = 0;
     return stored;
@@ -189,9 +246,7 @@ public final class Staging {
     List<Stored> last = new ArrayList<>();
     // A running copier may have stored that point since the end was read.
     read(
-        found >= 0
-            ? found
-            : requireNonNull(cluster.startOffsets(List.of(PARTITION)).get(PARTITION)),
+        found >= 0 ? found : startOffset(),
         Math.max(endOffset, found + 1),
         (offset, entry) -> {
           if (entry instanceof StagedPoint point) {

@@ -1,7 +1,10 @@
 package barnabas.copy.standby;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Interruption;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.cluster.TopicSelection;
 import barnabas.copy.state.GroupOffsets;
@@ -31,8 +34,7 @@ public record Switchover(Site primary, Site standby, String standbyAddress, Kept
   private static final long WITHOUT_POINT_MS_MAX = 30_000;
   private static final int SLOW_ROUNDS_MAX = 10;
   private static final long RETRY_MS = 200;
-  private static final String PROMOTED_EARLY =
-      "the standby was promoted while its source was open; './barnabas standby rejoin' makes the source a standby";
+  private static final String PROMOTED_EARLY = "the standby was promoted while its source was open";
 
   /// The states of both clusters. Each change of a role names the state that it replaces, so two
   /// commands can't both act on one reading.
@@ -63,9 +65,9 @@ public record Switchover(Site primary, Site standby, String standbyAddress, Kept
         || to.role() == Role.CLOSED
         || from.role() == Role.SWITCHING
         || from.role() == Role.PROMOTING) {
-      throw new ToolFailure("-b must name the standby of the cluster that --from names");
+      throw new CopyFailure(Cause.NO_PAIR, "the clusters are no primary and its standby");
     } else if (from.isPrimary() && (to.isPrimary() || to.role() == Role.PROMOTING)) {
-      throw new ToolFailure(PROMOTED_EARLY);
+      throw new CopyFailure(Cause.PROMOTED_EARLY, PROMOTED_EARLY);
     }
     return new Roles(from, to);
   }
@@ -93,12 +95,13 @@ public record Switchover(Site primary, Site standby, String standbyAddress, Kept
         copyAll(claim, roles.from);
       }
     }
-    new Promotion(standby, kept, false).run();
+    new Promotion(standby, kept, false, true).run();
     Role former = primary.state().role();
     if (former == Role.CLOSED) {
       new Rejoin(primary, standby, standbyAddress).run(null);
+      storeFirstPoint();
     } else if (former != Role.STANDBY) {
-      throw new ToolFailure(PROMOTED_EARLY);
+      throw new CopyFailure(Cause.PROMOTED_EARLY, PROMOTED_EARLY);
     }
   }
 
@@ -107,7 +110,7 @@ public record Switchover(Site primary, Site standby, String standbyAddress, Kept
   /// @param roles from [#readPair]
   public void cancel(Roles roles) {
     if (roles.areSwapped()) {
-      throw new ToolFailure("no switch is under way, and -b names the primary");
+      throw new ToolFailure("no switch is under way, and this cluster is the primary");
     } else if (!roles.to.role().mayBecome(Role.SWITCHING)) {
       throw new ToolFailure("the promotion has begun, so the switch can only be finished");
     }
@@ -132,7 +135,7 @@ public record Switchover(Site primary, Site standby, String standbyAddress, Kept
         new Closing(primary).close(from, Rejoin.withSelectionOf(claim.state(), from))) {
       closed = closing.state();
     }
-    copier.refreshSettings();
+
     awaitPoint(copier);
     copier.warnings().forEach(standby.report()::note);
     if (primary.state().epoch() != closed.epoch()) {
@@ -143,16 +146,28 @@ public record Switchover(Site primary, Site standby, String standbyAddress, Kept
     standby.setRole(claim.state(), Role.PROMOTING);
   }
 
+  /// With it, the former primary can be promoted again before a copier has run.
+  private void storeFirstPoint() {
+    StandbyState state = primary.state();
+    try (Claim claim = primary.claim(state, Role.STANDBY, state.source())) {
+      awaitPoint(new Copier(standby.endpoint(), claim));
+    } catch (ToolFailure failure) {
+      // A copier that has fenced this one does the same.
+      if (!Claim.isFenced(failure)) {
+        primary
+            .report()
+            .note("the new standby has no point yet: " + primary.report().explain(failure));
+      }
+    }
+  }
+
   private void catchUp(Copier copier) {
     for (int slow = 0; awaitPoint(copier) > SHORT_ROUND_MS; slow++) {
       if (slow == SLOW_ROUNDS_MAX) {
         throw new ToolFailure("the standby does not catch up; reduce the load, and try again");
       }
     }
-    List<String> busy = copier.refusedGroups().stream().filter(each -> !kept.has(each)).toList();
-    if (!busy.isEmpty()) {
-      throw new ToolFailure(PromotionPlan.whyBusy(busy));
-    }
+    PromotionPlan.requireNotBusy(copier.refusedGroups(), kept);
     copier.warnings().forEach(standby.report()::note);
   }
 
@@ -161,14 +176,14 @@ public record Switchover(Site primary, Site standby, String standbyAddress, Kept
     Endpoint clock = standby.endpoint();
     for (long waitedMs = 0; ; waitedMs += RETRY_MS) {
       long beganMs = clock.monotonicMs();
-      Copier.Round round = copier.round();
+      Interruption obstacle = copier.round();
       long tookMs = clock.monotonicMs() - beganMs;
-      if (round.hasStoredPoint()) {
+      if (obstacle == null) {
         return tookMs;
       }
       waitedMs += Math.min(tookMs, WITHOUT_POINT_MS_MAX / 3);
-      if (waitedMs > WITHOUT_POINT_MS_MAX) {
-        throw new ToolFailure(ErrorCode.REQUEST_TIMED_OUT, round.obstacle());
+      if (waitedMs > WITHOUT_POINT_MS_MAX || !Endpoint.isTemporary(obstacle)) {
+        throw obstacle;
       }
       clock.pause(RETRY_MS);
     }

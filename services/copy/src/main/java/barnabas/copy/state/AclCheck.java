@@ -1,14 +1,15 @@
 package barnabas.copy.state;
 
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.AclAdmin;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.metadata.acl.PatternType;
 import barnabas.metadata.acl.Permission;
 import barnabas.metadata.acl.ResourcePattern;
 import barnabas.metadata.acl.ResourceType;
-import barnabas.wire.CreateAclsRequest.AclCreation;
+import barnabas.metadata.schema.AclSet;
 import barnabas.wire.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,18 +21,18 @@ import java.util.Map;
 public record AclCheck(boolean isWaived) {
 
   /// For a copy that includes the ACLs.
-  public void require(ClusterSettings source, Endpoint target) {
+  public void require(Settings source, Endpoint target) {
     require(source, target, Map.of());
   }
 
   /// @param topics the topics that are copied without the ACLs: their names in the source, by their
   ///   names in the target
-  public void require(ClusterSettings source, Endpoint target, Map<String, String> topics) {
-    if (isWaived || source.acls().isEmpty()) {
+  public void require(Settings source, Endpoint target, Map<String, String> topics) {
+    if (isWaived || source.of(AclSet.class).isEmpty()) {
       return;
     }
     try {
-      target.<List<AclCreation>>ask((one, reply) -> new AclAdmin(one).list(reply));
+      var _ = new SettingsAdmin(target).acls();
     } catch (ToolFailure refused) {
       if (refused.code() == ErrorCode.SECURITY_DISABLED) {
         refuse(
@@ -49,13 +50,12 @@ public record AclCheck(boolean isWaived) {
   /// Refuses for a reason, unless the option is given.
   public void refuse(String reason) {
     if (!isWaived) {
-      throw new ToolFailure(reason + "; --without-acls goes on anyway");
+      throw new CopyFailure(Cause.UNPROTECTED, reason);
     }
   }
 
-  private void requireProtected(
-      ClusterSettings source, Endpoint target, Map<String, String> topics) {
-    ClusterSettings present = ClusterSettings.aclsOnly(target, this::refuse);
+  private void requireProtected(Settings source, Endpoint target, Map<String, String> topics) {
+    Settings present = new SettingsAdmin(target).acls(this::refuse);
     boolean isOpen = DefaultAccess.of(target) == DefaultAccess.ALLOWED;
     List<String> opened = new ArrayList<>();
     List<String> undenied = new ArrayList<>();
@@ -80,8 +80,8 @@ public record AclCheck(boolean isWaived) {
     }
   }
 
-  private static List<Rule> rules(ClusterSettings settings, String topic) {
-    return settings.acls().stream()
+  private static List<Rule> rules(Settings settings, String topic) {
+    return settings.of(AclSet.class).stream()
         .filter(acl -> covers(acl, topic))
         .map(
             acl ->
@@ -89,11 +89,11 @@ public record AclCheck(boolean isWaived) {
                     acl.principal(),
                     acl.host(),
                     acl.operation(),
-                    acl.permissionType() == Permission.DENY.code()))
+                    acl.permission() == Permission.DENY.code()))
         .toList();
   }
 
-  private static boolean covers(ClusterSettings.Acl acl, String topic) {
+  private static boolean covers(AclSet acl, String topic) {
     String name = acl.resourceName();
     return acl.resourceType() == ResourceType.TOPIC.code()
         && (acl.patternType() == PatternType.PREFIXED.code()

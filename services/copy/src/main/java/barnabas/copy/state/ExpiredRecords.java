@@ -2,6 +2,8 @@ package barnabas.copy.state;
 
 import barnabas.admin.records.Retention;
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
 import barnabas.metadata.config.InternalTopic;
@@ -28,9 +30,9 @@ public record ExpiredRecords(boolean keeps, boolean allows) {
             .filter(name -> !allows && !InternalTopic.isOfService(name) && hasExpired.test(name))
             .toList();
     if (!expired.isEmpty() && !keeps) {
-      throw new ToolFailure(
-          "retention would at once delete old records of %s; --keep-expired sets retention.ms=-1 there, and --allow-expired accepts the loss"
-              .formatted(Names.list(expired)));
+      throw new CopyFailure(
+          Cause.EXPIRED_RECORDS,
+          "retention would at once delete old records of %s".formatted(Names.list(expired)));
     } else if (!expired.isEmpty()) {
       report.note(
           "to keep their old records, these topics get retention.ms=-1: " + Names.list(expired));

@@ -13,7 +13,6 @@ import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
 import barnabas.metadata.config.InternalTopic;
-import barnabas.wire.AlterShareGroupOffsetsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListGroupsResponse;
 import barnabas.wire.OffsetForLeaderEpochResponse.EpochEndOffset;
@@ -126,30 +125,9 @@ public record GroupOffsets(
   ///
   /// @return whether they were set
   public boolean commitTo(Endpoint target, Report report) {
-    return commitTo(target, true, report);
-  }
-
-  /// @param findsEpochs false commits them without leader epochs
-  public boolean commitTo(Endpoint target, boolean findsEpochs, Report report) {
-    try {
-      if (isQueue) {
-        Map<TopicPartition, Long> starts = new TreeMap<>();
-        offsets.forEach((partition, offset) -> starts.put(partition, offset.offset()));
-        target.<AlterShareGroupOffsetsResponse>ask(
-            (one, reply) -> new ShareAdmin(one).reset(group, starts, reply));
-      } else {
-        SortedMap<TopicPartition, CommittedOffset> translated =
-            findsEpochs ? withEpochsOf(target) : offsets;
-        target.<String>ask((one, reply) -> one.groups().commit(group, translated, reply));
-      }
-      return true;
-    } catch (ToolFailure refused) {
-      if (Endpoint.isTemporary(refused)) {
-        throw refused;
-      }
-      report.note("not copied: the offsets of group " + group + "; " + refused.getMessage());
-      return false;
-    }
+    return new GroupUpdates(target, Set.of())
+        .apply(List.of(new GroupChange(withEpochsOf(target))), report)
+        .isEmpty();
   }
 
   private void noteBeyond(Map<TopicPartition, Long> ends, Report report) {
@@ -183,11 +161,11 @@ public record GroupOffsets(
 
   /// Gives each offset the leader epoch of the record before it, as a consumer does: the earliest
   /// epoch that does not end before the offset.
-  public SortedMap<TopicPartition, CommittedOffset> withEpochsOf(Endpoint target) {
+  public GroupOffsets withEpochsOf(Endpoint target) {
     SortedMap<TopicPartition, CommittedOffset> translated = new TreeMap<>(offsets);
     Map<TopicPartition, Integer> epochsMax = new TreeMap<>();
     offsets.keySet().forEach(partition -> epochsMax.put(partition, Integer.MAX_VALUE));
-    while (!epochsMax.isEmpty()) {
+    while (!isQueue && !epochsMax.isEmpty()) {
       SortedMap<TopicPartition, EpochEndOffset> ends =
           target.ask((one, reply) -> new CopyAdmin(one).epochEnds(epochsMax, reply));
       epochsMax.clear();
@@ -204,7 +182,7 @@ public record GroupOffsets(
             }
           });
     }
-    return translated;
+    return new GroupOffsets(group, isQueue, translated);
   }
 
   /// Removes the members of all groups, or notes why it can't.

@@ -1,6 +1,8 @@
 package barnabas.copy.state;
 
 import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Names;
 import java.util.Collection;
 import java.util.List;
@@ -18,8 +20,9 @@ public record KeptGroups(List<String> groups) {
   public void require(Collection<String> differing) {
     List<String> unnamed = differing.stream().filter(group -> !has(group)).toList();
     if (!unnamed.isEmpty()) {
-      throw new ToolFailure(
-          "the groups %s have other offsets here, so the topics stay closed; stop them and delete those offsets, or name them with --keep-offsets"
+      throw new CopyFailure(
+          Cause.OTHER_OFFSETS,
+          "the groups %s have other offsets here, so the topics stay closed"
               .formatted(Names.list(unnamed)));
     }
   }

@@ -13,7 +13,7 @@ import java.util.Objects;
 
 /// Decodes one partition of `__consumer_offsets`, and holds the events of a transaction back until
 /// its commit. Owned by one thread.
-public final class OffsetEvents {
+final class OffsetEvents {
 
   private static final int DECOMPRESSED_BYTES_MAX = 1 << 28;
 
@@ -22,12 +22,12 @@ public final class OffsetEvents {
 
   /// @param position the offset of its record. Of two events for one key, the later in the log
   ///   wins, whichever marker comes first
-  public record Stored(long position, GroupEvent event) {}
+  record Stored(long position, GroupEvent event) {}
 
   /// Takes the partition's next batch.
   ///
   /// @return the events that count from this batch on
-  public List<Stored> add(RecordBatch batch) {
+  List<Stored> add(RecordBatch batch) {
     if (batch.isControl()) {
       List<Stored> ended = commit(batch.producerId());
       return ControlMarker.isCommit(batch) ? ended : List.of();
@@ -47,12 +47,12 @@ public final class OffsetEvents {
   }
 
   /// Commits a producer's open transaction ahead of its marker.
-  public List<Stored> commit(long producerId) {
+  List<Stored> commit(long producerId) {
     return Objects.requireNonNullElse(open.remove(producerId), List.of());
   }
 
   /// No event before this position can come any more.
-  public long firstOpenPosition() {
+  long firstOpenPosition() {
     return open.values().stream()
         .mapToLong(events -> events.getFirst().position())
         .min()

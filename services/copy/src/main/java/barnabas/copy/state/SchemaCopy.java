@@ -3,6 +3,8 @@ package barnabas.copy.state;
 import barnabas.admin.records.SchemaFraming;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Topology;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
@@ -124,9 +126,9 @@ public final class SchemaCopy {
   /// Refuses a copy whose schemas are not known, if the target has any.
   public synchronized void requireNoOthers(String cause) {
     if (target.readIfAllowed().state().versions().count() > 0) {
-      throw new ToolFailure(
-          cause
-              + ", so an id in a record may name another schema in this cluster's registry; --exclude _schemas goes on without the schemas");
+      throw new CopyFailure(
+          Cause.UNKNOWN_SCHEMAS,
+          cause + ", so an id in a record may name another schema in this cluster's registry");
     }
   }
 
@@ -242,9 +244,9 @@ public final class SchemaCopy {
 
   private static void refuse(List<String> conflicts) {
     if (!conflicts.isEmpty()) {
-      throw new ToolFailure(
-          "the schemas conflict with this cluster's registry: %s. Use another cluster, or give --exclude _schemas if the records' readers use another registry"
-              .formatted(Names.list(conflicts)));
+      throw new CopyFailure(
+          Cause.CONFLICTING_SCHEMAS,
+          "the schemas conflict with this cluster's registry: %s".formatted(Names.list(conflicts)));
     }
   }
 }

@@ -6,6 +6,8 @@ import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
@@ -22,6 +24,7 @@ import barnabas.wire.CreateTopicsRequest.CreatableTopic;
 import barnabas.wire.CreateTopicsRequest.CreatableTopicConfig;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.ErrorCode;
+import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,7 +48,8 @@ public final class TargetTopics {
           TopicSettings.IMPORT_SOURCE,
           TopicSettings.FORMER_IDS,
           StandbyState.SOURCE_TOPIC_ID,
-          StandbyState.DIVERGENCE);
+          StandbyState.DIVERGENCE,
+          StandbyState.PENDING_PARTITIONS);
 
   /// With all their configs, that many topics still fit into one entry of the metadata log.
   private static final int PARTITIONS_PER_REQUEST = 200;
@@ -60,6 +64,9 @@ public final class TargetTopics {
   /// The config that names a copy's source.
   private final String originKey;
 
+  /// Empty if the target has remote storage; null until that is needed.
+  private @Nullable String whyNotTiered;
+
   /// @param replicationFactor 0 for that of each source
   public TargetTopics(Endpoint target, Report report, int replicationFactor) {
     this(target, report, replicationFactor, TopicSettings.IMPORT_SOURCE);
@@ -73,20 +80,21 @@ public final class TargetTopics {
   private TargetTopics(Endpoint target, Report report, int replicationFactor, String originKey) {
     this.originKey = originKey;
     if (replicationFactor < 0 || replicationFactor > Short.MAX_VALUE) {
-      throw ToolFailure.usage(
-          "--replication-factor: give a number from 1 to the number of brokers");
+      throw new CopyFailure(
+          Cause.INVALID_REPLICATION_FACTOR,
+          "a topic can't have " + replicationFactor + " replicas");
     }
     this.target = target;
     this.report = report;
     this.replicationFactor = replicationFactor;
   }
 
-  /// Checks configs that the user has given with `--config`.
+  /// Checks configs that the user has given.
   public static void requireValid(Map<String, String> configs) {
     configs.forEach(
         (name, value) -> {
           if (whyUnsupported(name, value) instanceof String reason) {
-            throw ToolFailure.usage("--config " + name + ": " + reason);
+            throw new CopyFailure(Cause.INVALID_CONFIG, name + ": " + reason);
           }
         });
   }
@@ -110,7 +118,7 @@ public final class TargetTopics {
       SortedMap<String, TopicDefinition> sources,
       Map<String, TopicDefinition> existing,
       Function<TopicDefinition, String> origin) {
-    int brokers = target.describe().brokers().size();
+    int brokers = target.brokerCount();
     List<CreatableTopic> missing = new ArrayList<>();
     boolean hasGrown = false;
     for (TopicDefinition source : sources.values()) {
@@ -139,16 +147,25 @@ public final class TargetTopics {
                 ErrorCode.INVALID_REQUEST,
                 name + " was just created by a client; stop that, and delete it");
           }
-          SortedMap<String, @Nullable String> changes = new TreeMap<>(differences(source, copy));
-          if (isOfStandby()) {
-            addChangesOfStandby(source, copy, changes);
-          }
+          SortedMap<String, @Nullable String> changes = changesOf(source, copy);
           if (!changes.isEmpty()) {
             byTopic.put(name, changes);
           }
         });
     target.configure(byTopic);
+    byTopic.forEach(
+        (name, changes) -> topics.computeIfPresent(name, (_, copy) -> copy.changed(name, changes)));
     return topics;
+  }
+
+  /// The changes of configs that [#prepare] would make; null deletes a value.
+  public SortedMap<String, @Nullable String> changesOf(
+      TopicDefinition source, TopicDefinition copy) {
+    SortedMap<String, @Nullable String> changes = new TreeMap<>(differences(source, copy));
+    if (isOfStandby()) {
+      addChangesOfStandby(source, copy, changes);
+    }
+    return changes;
   }
 
   private boolean isOfStandby() {
@@ -240,11 +257,12 @@ public final class TargetTopics {
     wanted.putAll(source.configs());
     wanted = supported(wanted);
     // Switching a copy's tiering off would delete records, so only its limits follow the source.
-    boolean tiered = source.isTiered() && copy.isTiered();
+    boolean tiered = source.isTiered() && (copy.isTiered() || canBeTiered(copy.name()));
+    wanted.keySet().removeIf(key -> isOfTiering(key) && !(tiered && isLimit(key)));
     if (tiered) {
       wanted.putAll(correctedLimits(source));
+      wanted.put(TierConfigs.ENABLE, "true");
     }
-    wanted.keySet().removeIf(key -> isOfTiering(key) && !(tiered && isLimit(key)));
     wanted.entrySet().removeIf(each -> copy.config(each.getKey()).equals(each.getValue()));
     return wanted;
   }
@@ -268,10 +286,7 @@ public final class TargetTopics {
     configs.keySet().removeIf(key -> !key.startsWith("retention.") && !isOfTiering(key));
     configs.putAll(source.configs());
     configs.putAll(correctedLimits(source));
-    if (whyNotTiered(source.name()) instanceof String reason) {
-      report.note(
-          "tiered topics are copied in full, but are not tiered here, so the disks must hold all their records; "
-              + reason);
+    if (!canBeTiered(source.name())) {
       configs.keySet().removeIf(TargetTopics::isOfTiering);
     }
     return supported(configs);
@@ -285,25 +300,44 @@ public final class TargetTopics {
         .correctedLimits();
   }
 
-  /// Needs only the permission to create the topic, unlike a look at the brokers' settings.
-  private @Nullable String whyNotTiered(String topic) {
-    var configs =
-        new TreeMap<>(
-            Map.of(TierConfigs.ENABLE, "true", "retention.ms", "-1", "retention.bytes", "-1"));
-    if (isOfStandby()) {
-      configs.put(originKey, Uuid.ZERO.toString());
+  /// Needs only the permission to create a topic, unlike a look at the brokers' settings.
+  private boolean canBeTiered(String topic) {
+    if (whyNotTiered == null) {
+      var configs =
+          new TreeMap<>(
+              Map.of(TierConfigs.ENABLE, "true", "retention.ms", "-1", "retention.bytes", "-1"));
+      if (isOfStandby()) {
+        configs.put(originKey, Uuid.ZERO.toString());
+      }
+      String name = trialName(topic);
+      try {
+        target.<CreateTopicsResponse.CreatableTopicResult>ask(
+            (one, reply) -> new CopyAdmin(one).validateTopic(name, configs, reply));
+        whyNotTiered = "";
+      } catch (ToolFailure refused) {
+        whyNotTiered = Endpoint.lastingRefusal(refused);
+        report.note(
+            "tiered topics are copied in full, but are not tiered here, so the disks must hold all their records; "
+                + whyNotTiered);
+      }
     }
-    try {
-      target.<CreateTopicsResponse.CreatableTopicResult>ask(
-          (one, reply) -> new CopyAdmin(one).validateTopic(topic, configs, reply));
-      return null;
-    } catch (ToolFailure refused) {
-      return switch (refused.code()) {
-        case INVALID_CONFIG, UNSUPPORTED_VERSION -> refused.getMessage();
-        case TOPIC_ALREADY_EXISTS -> null;
-        default -> throw refused;
-      };
-    }
+    return whyNotTiered.isEmpty();
+  }
+
+  /// A free name that the rules for a topic's name and its ACLs also cover.
+  private String trialName(String topic) {
+    Set<String> taken =
+        target.describe().topics().keySet().stream()
+            .map(TargetTopics::collisionKey)
+            .collect(Collectors.toSet());
+    return taken.contains(collisionKey(topic))
+        ? topic.substring(0, Math.min(topic.length(), 240)) + "-trial"
+        : topic;
+  }
+
+  /// Two topics can't have the same value, since their metrics would have the same names.
+  public static String collisionKey(String topic) {
+    return topic.replace('.', '_');
   }
 
   private static boolean isOfTiering(String key) {
@@ -332,8 +366,8 @@ public final class TargetTopics {
   /// @return -1 for the target's default
   public int replicationFactorOf(TopicDefinition source, int brokers) {
     if (replicationFactor > brokers) {
-      throw new ToolFailure(
-          "--replication-factor: this cluster has only " + Counts.of(brokers, "broker"));
+      throw new CopyFailure(
+          Cause.TOO_FEW_BROKERS, "this cluster has only " + Counts.of(brokers, "broker"));
     } else if (replicationFactor > 0) {
       return replicationFactor;
     } else if (source.replicationFactor() > brokers) {
@@ -357,11 +391,31 @@ public final class TargetTopics {
     return key.fault(value);
   }
 
-  /// Fails as the creation of a copy would, and creates nothing.
-  public void validate(TopicDefinition source) {
-    var topics = List.of(creatable(source, source.id(), target.describe().brokers().size()));
-    target.<CreateTopicsResponse.CreatableTopicResult>ask(
-        (one, reply) -> new CopyAdmin(one.validating()).createTopics(topics, reply));
+  /// Fails as [#prepare] would for one topic, and changes nothing.
+  ///
+  /// @param copy null if it would be created
+  /// @param isNameTaken whether a topic that is deleted first has its name
+  public void validate(
+      TopicDefinition source, @Nullable TopicDefinition copy, boolean isNameTaken) {
+    if (copy == null) {
+      var topics =
+          List.of(
+              creatable(
+                  isNameTaken ? source.changed(trialName(source.name()), Map.of()) : source,
+                  source.id(),
+                  target.brokerCount()));
+      target.<CreateTopicsResponse.CreatableTopicResult>ask(
+          (one, reply) -> new CopyAdmin(one.validating()).createTopics(topics, reply));
+      return;
+    }
+    if (copy.partitionCount() < source.partitionCount()) {
+      target.<CreatePartitionsResponse.CreatePartitionsTopicResult>ask(
+          (one, reply) ->
+              one.validating().createPartitions(source.name(), source.partitionCount(), reply));
+    }
+    var changes = Map.of(source.name(), changesOf(source, copy));
+    target.<AlterConfigsResourceResponse>ask(
+        (one, reply) -> one.validating().configs().alterTopics(changes, reply));
   }
 
   private CreatableTopic creatable(TopicDefinition source, String origin, int brokers) {

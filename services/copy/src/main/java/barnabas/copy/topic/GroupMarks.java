@@ -6,7 +6,9 @@ import barnabas.copy.cluster.BatchStream;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.state.GroupChange;
 import barnabas.copy.state.GroupOffsets;
+import barnabas.copy.state.GroupUpdates;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.record.Record;
 import barnabas.world.Invariant;
@@ -107,7 +109,9 @@ record GroupMarks(CopySource source, Endpoint target, TopicDefinition topic, Rep
               }
             });
     return changes.isEmpty()
-        || new GroupOffsets(group, mark.isQueue, changes).commitTo(target, false, report);
+        || new GroupUpdates(target, Set.of())
+            .apply(List.of(new GroupChange(new GroupOffsets(group, mark.isQueue, changes))), report)
+            .isEmpty();
   }
 
   /// The marks for positions among the copied records.

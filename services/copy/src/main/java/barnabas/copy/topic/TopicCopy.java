@@ -17,11 +17,11 @@ import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.state.AclCheck;
-import barnabas.copy.state.ClusterSettings;
 import barnabas.copy.state.DefaultAccess;
 import barnabas.copy.state.RegistryWriter;
 import barnabas.copy.state.SchemaCopy;
 import barnabas.copy.state.SchemaTopic;
+import barnabas.copy.state.SettingsAdmin;
 import barnabas.copy.topic.Chunks.Chunk;
 import barnabas.copy.topic.CopyRequest.Waiver;
 import barnabas.copy.topic.GroupMarks.Mark;
@@ -155,7 +155,7 @@ public final class TopicCopy {
     target.requireSuitable();
     AclCheck acls = request.acls();
     acls.require(
-        ClusterSettings.aclsOnly(from, acls::refuse),
+        new SettingsAdmin(from).acls(acls::refuse),
         cluster,
         Map.of(request.target(), request.source()));
     if (!from.equals(cluster) && DefaultAccess.whyOpened(from, cluster) instanceof String reason) {

@@ -13,11 +13,13 @@ import barnabas.coordinator.state.GroupEvent;
 import barnabas.copy.cluster.BatchStream;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.state.GroupReplay;
 import barnabas.record.ControlMarker;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
+import barnabas.wire.TakeStandbyPointRequest;
 import barnabas.wire.TakeStandbyPointResponse;
 import barnabas.wire.TakeStandbyPointResponse.PointPartition;
 import java.util.ArrayList;
@@ -31,8 +33,7 @@ import java.util.TreeMap;
 /// One seed of the model of points. A promotion checks only one point, so this takes hundreds under
 /// load and faults, and then checks the state that each would give against the source's logs.
 final class PointModel {
-  private static final List<String> TOPICS =
-      List.of("input", "output", "audit", FollowedGroups.TOPIC);
+  private static final List<String> TOPICS = List.of("input", "output", "audit", GroupReplay.TOPIC);
 
   private final SimWorld world;
   private final SimulatedCluster cluster;
@@ -78,6 +79,7 @@ final class PointModel {
                 .after(world.random().upTo(250), () -> takePoints(machine, admin));
     new StandbyAdmin(admin)
         .takePoint(
+            TakeStandbyPointRequest.DEFAULT,
             Reply.of(
                 point -> {
                   if (point.obstacle().isEmpty()
@@ -113,7 +115,7 @@ final class PointModel {
         (partition, _) -> {
           Set<String> own = values.computeIfAbsent(partition.topic(), _ -> new HashSet<>());
           for (Record record : committed(point, partition)) {
-            if (!partition.topic().equals(FollowedGroups.TOPIC)) {
+            if (!partition.topic().equals(GroupReplay.TOPIC)) {
               own.add(text(record));
             } else if (new GroupRecordCodec().decode(record.key(), record.value())
                 instanceof GroupEvent.OffsetStored stored) {

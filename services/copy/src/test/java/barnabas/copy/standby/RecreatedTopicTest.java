@@ -115,7 +115,7 @@ class RecreatedTopicTest {
     /// @return the values of both topics
     List<String> promote() {
       Site site = command().site(west, "");
-      new Promotion(site, new KeptGroups(List.of()), false).run();
+      new Promotion(site, new KeptGroups(List.of()), false, false).run();
       var contents = new ClusterContents(site.endpoint());
       return Stream.of("input", "output").flatMap(each -> contents.values(each).stream()).toList();
     }

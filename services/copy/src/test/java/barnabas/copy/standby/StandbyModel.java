@@ -104,7 +104,7 @@ final class StandbyModel {
               && PromotionPlan.of(site).point() instanceof StagedPoint at) {
             pointMs[0] = at.timeMs() - SimNode.WALL_START_MS;
           }
-          new Promotion(site, new KeptGroups(List.of()), false).run();
+          new Promotion(site, new KeptGroups(List.of()), false, false).run();
         });
     faults.end(west);
     atEast.stop();

@@ -215,7 +215,7 @@ final class TopicCopyModel {
             });
     assertThat(
             new GroupOffsets(group, group.equals("queue"), committed)
-                .commitTo(from, false, new LoggedReport(log)))
+                .commitTo(from, new LoggedReport(log)))
         .isTrue();
   }
 

@@ -1,4 +1,4 @@
-package barnabas.tools.standby;
+package barnabas.copy.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PromoteCommandTest {
+class PromotionPlanTest {
   private final AtomicLong nowMs = new AtomicLong();
 
   @ParameterizedTest
@@ -16,14 +16,15 @@ class PromoteCommandTest {
   void aPrimaryThatAnswersIsNoticedAlsoIfRoundsAreSlow(long roundMs) {
     assertThatThrownBy(
             () ->
-                PromoteCommand.awaitSilence(
-                    () -> nowMs.get() / roundMs, nowMs::get, nowMs::addAndGet))
+                PromotionPlan.awaitSilence(
+                    () -> nowMs.get() / roundMs, 5_000, nowMs::get, nowMs::addAndGet))
         .hasMessageContaining("still answers");
   }
 
   @Test
   void aPointThatWasUnderWayOnlyProlongsTheWait() {
-    PromoteCommand.awaitSilence(() -> nowMs.get() < 2_000 ? 1 : 2, nowMs::get, nowMs::addAndGet);
+    PromotionPlan.awaitSilence(
+        () -> nowMs.get() < 2_000 ? 1 : 2, 5_000, nowMs::get, nowMs::addAndGet);
 
     assertThat(nowMs).hasValue(7_000);
   }

@@ -1,0 +1,221 @@
+package barnabas.copy.standby;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Interruption;
+import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.log.Append;
+import barnabas.copy.log.Appends;
+import barnabas.copy.log.Histories;
+import barnabas.copy.log.LogCopy;
+import barnabas.copy.log.LogView;
+import barnabas.copy.log.PartitionFollower;
+import barnabas.copy.log.PartitionFollower.Proof;
+import barnabas.copy.state.Point;
+import barnabas.metadata.config.InternalTopic;
+import barnabas.metadata.image.PartitionId;
+import barnabas.metadata.image.StandbyState;
+import barnabas.metadata.schema.StagedBatches;
+import barnabas.record.ControlMarker;
+import barnabas.record.RecordBatch;
+import barnabas.wire.TakeStandbyPointResponse.PointPartition;
+import barnabas.wire.Uuid;
+import barnabas.world.Invariant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Has a follower for each partition of the source, and decides which of their appends wait for the
+/// next point. Owned by the copier's thread.
+///
+/// An append is made at once unless a promotion at the last point would have to take it back. The
+/// first that must wait, and all later ones of its partition, are staged until the next point is
+/// stored.
+final class FollowedLogs {
+  /// Which appends of a round wait for its point.
+  enum Waiting {
+    /// There is no point to protect.
+    NONE,
+    /// Commit markers, batches after a gap, deletions, and positions in other topics.
+    USUAL,
+    /// The source has changed a topic, a setting or a schema, and the records may depend on that.
+    ALL
+  }
+
+  private final Endpoint source;
+  private final Claim claim;
+  private final FollowedMetadata metadata;
+  private final FollowedGroups groups;
+  private final Staging staging;
+  private final Appends direct;
+  private final Map<PartitionId, PartitionFollower> followers = new HashMap<>();
+  private final Set<PartitionFollower> staged = new HashSet<>();
+
+  /// Those that the last round has left unfinished, because the source stopped sending.
+  private Set<PartitionFollower> unfinished = Set.of();
+
+  private Map<String, TopicDefinition> originals = Map.of();
+  private List<PartitionFollower> aimed = List.of();
+
+  FollowedLogs(
+      Endpoint source,
+      Claim claim,
+      FollowedMetadata metadata,
+      FollowedGroups groups,
+      Staging staging) {
+    this.source = source;
+    this.claim = claim;
+    this.metadata = metadata;
+    this.groups = groups;
+    this.staging = staging;
+    this.direct = new Appends(claim.endpoint());
+  }
+
+  /// Begins a round, and compares the histories where the source's leader has changed.
+  ///
+  /// @param proofs what the last point knows of the partitions that are not followed yet
+  /// @return the followers of the goals
+  List<PartitionFollower> aim(
+      Point point,
+      SortedMap<TopicPartition, PointPartition> goals,
+      Function<TopicPartition, Proof> proofs) {
+    originals = point.metadata().topics();
+    Map<String, Uuid> ids = new HashMap<>();
+    point.response().topics().forEach(each -> ids.put(each.name(), each.topicId()));
+    Function<TopicPartition, PartitionId> idOf =
+        each -> new PartitionId(requireNonNull(ids.get(each.topic())), each.partition());
+    followers.keySet().retainAll(goals.keySet().stream().map(idOf).collect(Collectors.toSet()));
+    List<TopicPartition> continued =
+        goals.keySet().stream()
+            .filter(each -> !followers.containsKey(idOf.apply(each)) && copyOf(each) != null)
+            .toList();
+    LogView.of(claim.endpoint(), metadata.copies(), continued)
+        .forEach(
+            (partition, copy) -> {
+              PartitionId id = idOf.apply(partition);
+              followers.put(
+                  id,
+                  new PartitionFollower(
+                      partition,
+                      id.topicId(),
+                      copy.startOffset(),
+                      copy.endOffset(),
+                      proofs.apply(partition)));
+            });
+    aimed =
+        goals.keySet().stream()
+            .map(
+                each ->
+                    followers.computeIfAbsent(
+                        idOf.apply(each), id -> new PartitionFollower(each, id.topicId())))
+            .toList();
+    aimed.forEach(each -> each.aim(requireNonNull(goals.get(each.partition))));
+    return Interruption.unlessUnavailable(
+        () -> {
+          Histories.verify(
+              source,
+              aimed,
+              tails ->
+                  Histories.compare(
+                      new Histories.Side(source, originals),
+                      new Histories.Side(claim.endpoint(), metadata.copies()),
+                      tails));
+          return aimed;
+        });
+  }
+
+  /// Copies up to the goals. Schemas come first: a promoted standby needs those of all its records.
+  /// So do the partitions that have failed, since staging the others again and again would fill the
+  /// disk.
+  void copy(Waiting waiting) {
+    Predicate<PartitionFollower> isFirst =
+        each -> each.partition.topic().equals(InternalTopic.SCHEMAS) || unfinished.contains(each);
+    List<PartitionFollower> first = aimed.stream().filter(isFirst).toList();
+    for (List<PartitionFollower> part : List.of(first, aimed)) {
+      try {
+        new LogCopy(source, true)
+            .run(part, (follower, append) -> take(follower, append, waiting), () -> false);
+      } finally {
+        unfinished =
+            part.stream().filter(PartitionFollower::wantsRecords).collect(Collectors.toSet());
+        direct.flush();
+      }
+      if (part.stream().anyMatch(each -> each.endOffset() < each.goal().endOffset())) {
+        return;
+      }
+    }
+  }
+
+  /// Ends a round whose point will be stored.
+  void finish() {
+    Invariant.check(
+        aimed.stream().allMatch(PartitionFollower::isAtGoal),
+        "a point needs all its records",
+        claim.state());
+    aimed.forEach(each -> each.raiseStart(append -> take(each, append, Waiting.ALL)));
+    staged.clear();
+  }
+
+  /// Whether the standby has all that a follower has taken.
+  boolean isApplied(PartitionFollower follower) {
+    return !staged.contains(follower) && !FollowedGroups.replays(follower.partition.topic());
+  }
+
+  private void take(PartitionFollower follower, Append append, Waiting waiting) {
+    TopicPartition partition = follower.partition;
+    if (FollowedGroups.replays(partition.topic())) {
+      append.batches().forEach(batch -> groups.replay(partition, batch));
+      return;
+    }
+    TopicDefinition copy =
+        staged.contains(follower) || waiting == Waiting.ALL ? null : copyOf(partition);
+    if (copy != null
+        && (waiting == Waiting.NONE || partition.topic().equals(InternalTopic.SCHEMAS))) {
+      direct.add(partition, append.to(copy.topicId()));
+      return;
+    }
+    int count = 0;
+    for (int gapless = append.gaplessCount();
+        copy != null && count < gapless && !needsPoint(partition, append.batches().get(count)); ) {
+      count++;
+    }
+    if (count > 0) {
+      direct.add(partition, append.part(0, count).to(requireNonNull(copy).topicId()));
+    }
+    if (count == 0 || count < append.batches().size()) {
+      Append rest = count == 0 ? append : append.part(count, append.batches().size());
+      staged.add(follower);
+      staging.add(
+          new StagedBatches(
+              requireNonNull(originals.get(partition.topic())).topicId(),
+              partition.partition(),
+              rest.offset(),
+              rest.startOffset(),
+              rest.bytes()));
+    }
+  }
+
+  /// A commit could tear its transaction, and a position could be ahead of its records.
+  private static boolean needsPoint(TopicPartition partition, RecordBatch batch) {
+    return ControlMarker.isCommit(batch)
+        || StandbyState.Order.of(partition.topic()) == StandbyState.Order.POSITIONS;
+  }
+
+  /// Null while the standby lacks the partition.
+  private @Nullable TopicDefinition copyOf(TopicPartition partition) {
+    return metadata.copyOf(requireNonNull(originals.get(partition.topic())))
+                instanceof TopicDefinition copy
+            && partition.partition() < copy.partitionCount()
+        ? copy
+        : null;
+  }
+}

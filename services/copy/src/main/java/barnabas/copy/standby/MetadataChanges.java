@@ -1,0 +1,151 @@
+package barnabas.copy.standby;
+
+import barnabas.admin.text.ToolFailure;
+import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.cluster.Interruption;
+import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.state.SettingsAdmin;
+import barnabas.copy.state.TargetTopics;
+import barnabas.metadata.image.EventCodec;
+import barnabas.metadata.schema.Event;
+import barnabas.metadata.schema.StagedPoint;
+import barnabas.metadata.schema.StagedPoint.CreatedConfig;
+import barnabas.metadata.schema.StagedPoint.CreatedTopic;
+import barnabas.wire.Uuid;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// What turns the standby's topics and settings into those of a point. Applying it again changes
+/// nothing.
+///
+/// @param deletions the ids of the standby's topics that the source has deleted
+/// @param topics the source's topics that the standby lacks, or has with fewer partitions or other
+///   configs
+/// @param settings see [Settings#changesFrom]
+record MetadataChanges(
+    List<Uuid> deletions, SortedMap<String, TopicDefinition> topics, List<Event> settings) {
+  /// @param topics all of the standby afterwards
+  /// @param refusals the settings that the standby has refused
+  record Result(SortedMap<String, TopicDefinition> topics, List<String> refusals) {}
+
+  static MetadataChanges of(StagedPoint point) {
+    SortedMap<String, TopicDefinition> topics = new TreeMap<>();
+    for (CreatedTopic each : point.creations()) {
+      var topic =
+          new TopicDefinition(
+              each.name(),
+              each.sourceId().toString(),
+              each.partitionCount(),
+              each.replicationFactor(),
+              new TreeMap<>(),
+              new TreeMap<>());
+      each.configs()
+          .forEach(
+              config ->
+                  (config.inherited() ? topic.inherited() : topic.configs())
+                      .put(config.name(), config.value()));
+      topics.put(topic.name(), topic);
+    }
+    return new MetadataChanges(
+        point.deletions(),
+        topics,
+        point.settings() instanceof ByteBuffer events
+            ? EventCodec.decode(events.duplicate())
+            : List.of());
+  }
+
+  /// The reverse of [#of].
+  StagedPoint addTo(StagedPoint point) {
+    List<CreatedTopic> created = new ArrayList<>();
+    for (TopicDefinition topic : topics.values()) {
+      List<CreatedConfig> configs = new ArrayList<>();
+      topic.inherited().forEach((key, value) -> configs.add(new CreatedConfig(key, value, true)));
+      topic.configs().forEach((key, value) -> configs.add(new CreatedConfig(key, value, false)));
+      created.add(
+          new CreatedTopic(
+              topic.name(),
+              topic.topicId(),
+              topic.partitionCount(),
+              topic.replicationFactor(),
+              configs));
+    }
+    return point
+        .withDeletions(deletions)
+        .withCreations(created)
+        .withSettings(settings.isEmpty() ? null : EventCodec.encode(settings));
+  }
+
+  boolean isEmpty() {
+    return deletions.isEmpty() && topics.isEmpty() && settings.isEmpty();
+  }
+
+  /// The part that takes nothing away from the last point.
+  MetadataChanges withoutDeletions(Map<String, TopicDefinition> present) {
+    SortedMap<String, TopicDefinition> free = new TreeMap<>(topics);
+    free.keySet().removeIf(waitsForDeletion(present));
+    return new MetadataChanges(List.of(), free, settings);
+  }
+
+  /// A stored point whose topics are refused could never be applied.
+  ///
+  /// @throws Interruption if the standby would refuse one
+  void validate(Claim claim, Map<String, TopicDefinition> present) {
+    Predicate<String> isTaken = waitsForDeletion(present);
+    TargetTopics target = claim.targetTopics();
+    topics.forEach(
+        (name, topic) -> {
+          try {
+            target.validate(
+                topic, isTaken.test(name) ? null : present.get(name), isTaken.test(name));
+          } catch (ToolFailure refused) {
+            throw new Interruption(
+                refused.code(),
+                "the standby refuses the source's topic %s: %s"
+                    .formatted(name, Endpoint.lastingRefusal(refused)));
+          }
+        });
+  }
+
+  /// Settings come first, so that a new topic is never without its ACLs.
+  Result apply(Claim claim, Map<String, TopicDefinition> present) {
+    List<String> refusals =
+        new SettingsAdmin(claim.endpoint())
+            .apply(settings).stream().map(ToolFailure::toString).toList();
+    SortedMap<String, TopicDefinition> after = new TreeMap<>(present);
+    List<TopicDefinition> deleted = deleted(present).toList();
+    claim.delete(deleted);
+    deleted.forEach(each -> after.remove(each.name()));
+    // An interrupted promotion has made these changes, and has ended the link to the source.
+    SortedMap<String, TopicDefinition> due = new TreeMap<>(topics);
+    due.keySet()
+        .removeIf(
+            name ->
+                after.get(name) instanceof TopicDefinition copy && Site.sourceIdOf(copy).isEmpty());
+    if (!due.isEmpty()) {
+      after.putAll(claim.targetTopics().prepare(due, after, TopicDefinition::id));
+    }
+    return new Result(after, refusals);
+  }
+
+  private Stream<TopicDefinition> deleted(Map<String, TopicDefinition> present) {
+    Set<Uuid> ids = new HashSet<>(deletions);
+    return present.values().stream().filter(each -> ids.contains(each.topicId()));
+  }
+
+  private Predicate<String> waitsForDeletion(Map<String, TopicDefinition> present) {
+    Set<String> taken =
+        deleted(present)
+            .map(each -> TargetTopics.collisionKey(each.name()))
+            .collect(Collectors.toSet());
+    return name -> taken.contains(TargetTopics.collisionKey(name));
+  }
+}
