@@ -5,6 +5,7 @@ import barnabas.copy.state.RegistryWriter;
 import barnabas.schemas.registry.Settings;
 import barnabas.schemas.store.Mode;
 import barnabas.schemas.store.RegistryState;
+import barnabas.schemas.store.SchemaContent;
 import barnabas.schemas.store.Subject;
 import barnabas.schemas.store.VersionKey;
 import barnabas.tools.connection.ConnectionOptions;
@@ -69,6 +70,16 @@ public record RegistryMerge(ConnectionOptions connecting, RegistryOptions where,
     var wanted = new RegistrySnapshot(List.of(), new TreeMap<>(), new TreeMap<>());
     wanted.lastIds().put("", id);
     var _ = write(where.connect(connecting), wanted);
+  }
+
+  @Override
+  public int register(Subject subject, SchemaContent content) {
+    JsonNode schema = reparsed(content.writeTo(JSON.createObjectNode(), subject.context()));
+    return where
+        .connect(connecting)
+        .send("POST", Registry.path(subject.toString()) + "/versions", schema)
+        .path("id")
+        .asInt();
   }
 
   private static RegistrySnapshot wanted(

@@ -7,13 +7,17 @@ import barnabas.copy.standby.Site;
 import barnabas.copy.standby.SourceMarkers;
 import barnabas.copy.standby.TopicDivergence;
 import barnabas.copy.standby.UnsentRecords;
+import barnabas.copy.standby.UnsentSchemas;
 import barnabas.process.text.LauncherName;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
+import barnabas.tools.schemas.RegistryMerge;
+import barnabas.tools.schemas.RegistryOptions;
 import barnabas.tools.transfer.Endpoints;
 import barnabas.tools.transfer.Remedies;
 import barnabas.tools.transfer.TerminalReport;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -40,6 +44,7 @@ final class RejoinStandbyCommand implements Callable<Integer> {
 
   @Mixin ConnectionOptions connecting = new ConnectionOptions();
   @Mixin SourceOptions from = new SourceOptions();
+  @Mixin RegistryOptions registry = new RegistryOptions();
 
   @Option(
       names = "--save",
@@ -81,7 +86,18 @@ final class RejoinStandbyCommand implements Callable<Integer> {
       }
       new UnsentFiles(folder).requireUsable(rejoin.site(), rejoin::plan);
       try {
-        rejoin.run(new UnsentFiles(folder)::save).forEach(this::print);
+        var writer = new RegistryMerge(from.options(), registry, terminal);
+        // The registries are read once the cluster is closed.
+        Map<Site, UnsentSchemas> schemas = new HashMap<>();
+        rejoin
+            .run(
+                records ->
+                    new UnsentFiles(folder)
+                        .save(
+                            records,
+                            schemas.computeIfAbsent(
+                                site, _ -> new UnsentSchemas(site, source, writer))))
+            .forEach(this::print);
       } catch (ToolFailure failure) {
         throw new ToolFailure(
             failure.code(),

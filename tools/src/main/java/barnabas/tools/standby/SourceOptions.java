@@ -25,7 +25,10 @@ final class SourceOptions {
 
   /// @param holder see [Site#holder]
   Site connect(String holder, Report report) {
-    return Endpoints.site(
-        ConnectionOptions.ofSource(address, config), "the primary: ", holder, report);
+    return Endpoints.site(options(), "the primary: ", holder, report);
+  }
+
+  ConnectionOptions options() {
+    return ConnectionOptions.ofSource(address, config);
   }
 }

@@ -7,6 +7,7 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.copy.standby.Site;
 import barnabas.copy.standby.TopicDivergence;
 import barnabas.copy.standby.UnsentRecords;
+import barnabas.copy.standby.UnsentSchemas;
 import barnabas.host.disk.HostFolder;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.tools.output.Json;
@@ -57,13 +58,13 @@ record UnsentFiles(Path folder) {
   /// Writes `TOPIC.jsonl` and syncs it, unless there are no such records. It replaces no file.
   ///
   /// @return the number of records
-  long save(UnsentRecords records) {
+  long save(UnsentRecords records, UnsentSchemas schemas) {
     Path file = fileOf(records.divergence());
     try {
       Files.createDirectories(folder);
       Path draft = Files.createTempFile(folder, ".unsent", ".tmp");
       try {
-        long count = write(records, draft);
+        long count = write(records, schemas, draft);
         if (count > 0 && !Files.exists(file)) {
           Files.move(draft, file);
         } else if (count > 0 && Files.mismatch(draft, file) >= 0) {
@@ -80,7 +81,8 @@ record UnsentFiles(Path folder) {
     }
   }
 
-  private static long write(UnsentRecords records, Path file) throws IOException {
+  private static long write(UnsentRecords records, UnsentSchemas schemas, Path file)
+      throws IOException {
     long count;
     try (BufferedWriter out = Files.newBufferedWriter(file)) {
       count =
@@ -88,7 +90,13 @@ record UnsentFiles(Path folder) {
               (partition, record) -> {
                 try {
                   out.write(
-                      Json.of(RecordJson.of(partition, record, null, null, Json.Verbatim::new)));
+                      Json.of(
+                          RecordJson.of(
+                              partition,
+                              schemas.translated(partition.topic(), record),
+                              null,
+                              null,
+                              Json.Verbatim::new)));
                   out.write('\n');
                 } catch (IOException e) {
                   throw new UncheckedIOException(e);

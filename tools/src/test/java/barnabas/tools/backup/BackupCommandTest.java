@@ -253,7 +253,7 @@ class BackupCommandTest extends TwoClusters {
         .contains("left out of orders-0 at offset 1")
         .doesNotContain("later than this backup");
     assertThat(restore(" --dry-run --until 2999-01-01T00:00:00Z").err())
-        .contains("--until is later than this backup");
+        .contains("the chosen time is later than this backup");
   }
 
   @Test
@@ -325,7 +325,7 @@ class BackupCommandTest extends TwoClusters {
 
     assertThat(
             restore(" --dry-run --until " + beforeDeletion + " --backup " + ids().getLast()).err())
-        .contains("records of orders were deleted", "--backup " + ids().getFirst());
+        .contains("records of orders were deleted", "the backup " + ids().getFirst());
   }
 
   private Path place() {

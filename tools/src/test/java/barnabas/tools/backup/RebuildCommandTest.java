@@ -129,7 +129,7 @@ class RebuildCommandTest extends TieredClusters {
     other.run("topics create unrelated").done();
     other.await(
         "its state", () -> rebuild(other, " --from other --json").out().contains("unrelated"));
-    assertThat(rebuild(other, "").refused()).contains(".last is damaged", "--from other/");
+    assertThat(rebuild(other, "").refused()).contains(".last is damaged", "only other/", "--from");
   }
 
   @Test

@@ -45,7 +45,7 @@ class StoredBackupTest extends TwoClusters {
       run(empty, "restore src/test/resources/backups/" + release + " --password-file " + password)
           .done();
 
-      assertThat(run(empty, "consume payments lines report --decode").done())
+      assertThat(run(empty, "consume payments lines notes --decode").done())
           .containsExactlyInAnyOrder(
               "{\"id\":17,\"in\":\"EUR\"}", "{\"item\":\"tea\"}", "{\"by\":\"Zoë\"}");
       assertThat(run(empty, "schemas compatibility lines-value").out()).contains("FULL");

@@ -2,6 +2,7 @@ package barnabas.tools.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.copy.state.SchemaTopic;
 import barnabas.tools.backup.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +10,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class StandbySchemasTest extends StandbyFixture {
@@ -32,10 +35,51 @@ class StandbySchemasTest extends StandbyFixture {
         .containsExactlyInAnyOrder("{\"payments\":17}", "{\"later\":17}");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void savedRecordsKeepTheirSchemas(boolean hadSchemas) throws IOException {
+    east.run("topics create orders").done();
+    if (hadSchemas) {
+      produceWithSchema(east, "shared");
+    }
+    copyTo(west);
+    produceWithSchema(east, "orders", "amount");
+    promote(west);
+    produceWithSchema(west, "orders", "age");
+
+    standby(east, "rejoin --execute --save " + folder).done();
+    west.run("produce orders --json --file " + folder.resolve("orders.jsonl")).done();
+
+    assertThat(west.run("consume orders --decode").done())
+        .containsExactly("{\"age\":17}", "{\"amount\":17}");
+    assertThat(west.run("schemas show orders-value").out())
+        .doesNotContain("amount")
+        .contains("age");
+  }
+
+  @Test
+  void aLostIdIsNotGivenToAnotherSchema() throws IOException {
+    produceWithSchema(east, "shared");
+    copyTo(west);
+    produceWithSchema(east, "lost");
+    promote(west);
+
+    produceWithSchema(west, "later");
+
+    assertThat(new SchemaTopic(west.endpoint(), null).read().state().versions().all())
+        .map(each -> each.id())
+        .containsExactlyInAnyOrder(1, 1_002);
+  }
+
   private void produceWithSchema(TestCluster cluster, String topic) throws IOException {
+    produceWithSchema(cluster, topic, topic);
+  }
+
+  private void produceWithSchema(TestCluster cluster, String topic, String field)
+      throws IOException {
     String schema =
-        "{'type':'record','name':'R','fields':[{'name':'%s','type':'int'}]}".formatted(topic);
+        "{'type':'record','name':'R','fields':[{'name':'%s','type':'int'}]}".formatted(field);
     Path file = Files.writeString(folder.resolve(topic + ".avsc"), schema.replace("'", "\""));
-    cluster.input("{\"" + topic + "\":17}", "produce " + topic + " --value-schema " + file).done();
+    cluster.input("{\"" + field + "\":17}", "produce " + topic + " --value-schema " + file).done();
   }
 }

@@ -12,10 +12,13 @@ import barnabas.copy.log.Appends;
 import barnabas.copy.state.GroupChange;
 import barnabas.copy.state.GroupOffsets;
 import barnabas.copy.state.GroupUpdates;
+import barnabas.copy.state.SchemaTopic;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.StandbyState;
 import barnabas.record.BatchFilter;
 import barnabas.record.RecordBatch;
 import barnabas.wire.ListGroupsResponse;
+import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +36,10 @@ final class OffsetGap {
   /// More records than a partition of the primary can have accepted after the last point.
   private static final long OFFSETS_MIN = 1_000_000_000;
 
+  /// The same for schemas: a running client would use a lost id that the registry has given out
+  /// again.
+  private static final int SCHEMA_IDS = 1_000;
+
   private OffsetGap() {}
 
   /// Whether a log ends with its gap. Each gap ends at a round number.
@@ -48,7 +55,14 @@ final class OffsetGap {
     Map<TopicPartition, Long> starts = new HashMap<>();
     ends.forEach(
         (partition, end) -> {
-          if (StandbyState.Order.of(partition.topic()) == StandbyState.Order.RECORDS
+          Uuid id = requireNonNull(topics.get(partition.topic())).topicId();
+          if (partition.equals(new TopicPartition(InternalTopic.SCHEMAS, 0))) {
+            RecordBatch skip =
+                new SchemaTopic(claim.endpoint(), claim.site().report())
+                    .read()
+                    .skippingIds(SCHEMA_IDS, end, claim.endpoint().wallMs());
+            appends.add(partition, new Append(end, 0, List.of(skip)).to(id));
+          } else if (StandbyState.Order.of(partition.topic()) == StandbyState.Order.RECORDS
               && !endsAt(end)) {
             starts.put(partition, end);
             appends.add(
@@ -57,7 +71,7 @@ final class OffsetGap {
                         end,
                         0,
                         List.of(BatchFilter.placeholder(end, after(end) - 1, 0, RecordBatch.NONE)))
-                    .to(requireNonNull(topics.get(partition.topic())).topicId()));
+                    .to(id));
           }
         });
     appends.flush();

@@ -2,6 +2,7 @@ package barnabas.copy.state;
 
 import barnabas.schemas.store.Mode;
 import barnabas.schemas.store.RegistryState;
+import barnabas.schemas.store.SchemaContent;
 import barnabas.schemas.store.Subject;
 import barnabas.schemas.store.VersionKey;
 import java.util.Collection;
@@ -24,6 +25,11 @@ public interface RegistryWriter {
   ///
   /// @return the conflicts; if there are any, nothing was written
   List<String> add(RegistryState source, Collection<VersionKey> keys, RegistryState target);
+
+  /// Registers a schema as any client does.
+  ///
+  /// @return its id
+  int register(Subject subject, SchemaContent content);
 
   /// Makes the registry give out only higher ids.
   void reserve(int id);

@@ -31,7 +31,7 @@ public final class SchemaTopic {
   }
 
   /// The present state; empty if there is no such topic.
-  SchemaRecords read() {
+  public SchemaRecords read() {
     Topology.Topic topic =
         cluster
             .<Topology>ask((one, reply) -> one.describe(List.of(PARTITION.topic()), reply))

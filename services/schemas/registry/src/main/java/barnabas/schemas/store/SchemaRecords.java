@@ -5,6 +5,7 @@ import barnabas.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongConsumer;
@@ -42,6 +43,20 @@ public final class SchemaRecords {
         skipped.accept(record.offset());
       }
     }
+  }
+
+  /// A batch after which the registry skips some ids in each context.
+  public RecordBatch skippingIds(int count, long offset, long nowMs) {
+    List<Event> events =
+        state.contexts().stream()
+            .<Event>map(
+                each ->
+                    new Event.IdsUsed(
+                        each, (int) Math.min(Integer.MAX_VALUE, (long) state.lastId(each) + count)))
+            .toList();
+    RecordBatch batch = EventCodec.batchOf(events, KeyForms.EMPTY, nowMs);
+    batch.assign(offset, RecordBatch.NONE);
+    return batch;
   }
 
   private record Registration(String context, int id, UUID fingerprint) {
