@@ -159,14 +159,13 @@ public record CopyAdmin(Admin admin) {
   }
 
   /// Pauses a broker's compaction.
-  ///
-  /// @param outcome gets the broker's time
-  public void prepareBackup(int brokerId, int pauseMs, Reply<Long> outcome) {
+
+  public void prepareBackup(int brokerId, int pauseMs, Reply<PrepareBackupResponse> outcome) {
     admin.<PrepareBackupResponse, PrepareBackupResponse>at(
         brokerId,
         admin.call(PrepareBackupRequest.DEFAULT.withPauseMs(pauseMs), PrepareBackupResponse.class),
         Admin.Part.whole(PrepareBackupResponse::errorMessage),
-        outcome.after(response -> outcome.answered(response.timeMs())));
+        outcome);
   }
 
   /// Creates a topic from another cluster's objects in remote storage.
@@ -183,16 +182,6 @@ public record CopyAdmin(Admin admin) {
         admin.call(request, TakeOverStoresResponse.class),
         Admin.Part.whole(TakeOverStoresResponse::errorMessage),
         outcome);
-  }
-
-  /// Stores a backup's random mark in the cluster's metadata.
-  ///
-  /// @param outcome gets whether the metadata still had the previous one
-  public void markBackup(Uuid mark, Uuid previous, Reply<Boolean> outcome) {
-    admin.<PrepareBackupResponse, PrepareBackupResponse>anywhere(
-        admin.call(new PrepareBackupRequest(0, mark, previous, false), PrepareBackupResponse.class),
-        Admin.Part.whole(PrepareBackupResponse::errorMessage),
-        outcome.after(response -> outcome.answered(response.hadPreviousMark())));
   }
 
   /// Tells the cluster that a backup is complete. Release 0.4 ignores that.

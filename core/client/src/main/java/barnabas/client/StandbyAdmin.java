@@ -65,13 +65,6 @@ public record StandbyAdmin(Admin admin) {
         outcome);
   }
 
-  public void takePoint(Reply<TakeStandbyPointResponse> outcome) {
-    admin.anywhere(
-        admin.call(TakeStandbyPointRequest.DEFAULT, TakeStandbyPointResponse.class).upTo(0),
-        Admin.Part.whole(TakeStandbyPointResponse::errorMessage),
-        outcome);
-  }
-
   /// Fails with UNSUPPORTED_VERSION at a broker of release 0.5.
   public void takePoint(TakeStandbyPointRequest request, Reply<TakeStandbyPointResponse> outcome) {
     admin.anywhere(
