@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.ToLongFunction;
 
 /// The offsets that a promotion leaves unused in each partition.
 ///
@@ -42,15 +43,19 @@ final class OffsetGap {
 
   private OffsetGap() {}
 
-  /// Whether a log ends with its gap. Each gap ends at a round number.
-  static boolean endsAt(long offset) {
-    return offset > 0 && offset % OFFSETS_MIN == 0;
+  /// Whether a log ends with the gap of this promotion. Each gap ends at a round number, and one
+  /// within the point is of an earlier promotion.
+  static boolean endsAt(long offset, long pointEnd) {
+    return offset > pointEnd && offset % OFFSETS_MIN == 0;
   }
 
   /// Appends the gaps. The topics of services need none, since their readers start with the
   /// promotion.
   static void leave(
-      Claim claim, Map<String, TopicDefinition> topics, Map<TopicPartition, Long> ends) {
+      Claim claim,
+      Map<String, TopicDefinition> topics,
+      Map<TopicPartition, Long> ends,
+      ToLongFunction<TopicPartition> pointEnds) {
     var appends = new Appends(claim.endpoint());
     Map<TopicPartition, Long> starts = new HashMap<>();
     ends.forEach(
@@ -63,7 +68,7 @@ final class OffsetGap {
                     .skippingIds(SCHEMA_IDS, end, claim.endpoint().wallMs());
             appends.add(partition, new Append(end, 0, List.of(skip)).to(id));
           } else if (StandbyState.Order.of(partition.topic()) == StandbyState.Order.RECORDS
-              && !endsAt(end)) {
+              && !endsAt(end, pointEnds.applyAsLong(partition))) {
             starts.put(partition, end);
             appends.add(
                 partition,

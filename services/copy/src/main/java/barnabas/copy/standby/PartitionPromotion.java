@@ -76,7 +76,7 @@ record PartitionPromotion(
         "no transaction may stay open without a coordinator",
         claim.state());
     if (leavesGap) {
-      OffsetGap.leave(claim, topics, ended);
+      OffsetGap.leave(claim, topics, ended, each -> endOf(each, pointEnds.get(each.topic())));
     }
     SortedMap<String, SortedMap<String, @Nullable String>> opened = new TreeMap<>();
     pendingOf(topics.values())
@@ -105,19 +105,19 @@ record PartitionPromotion(
         continue;
       }
       String origin = PointReplay.originOf(topic);
-      List<Long> known =
-          follows
-              ? pointEnds.getOrDefault(topic.name(), List.of())
-              : topic.formerIds().ends().getOrDefault(origin, List.of());
+      List<Long> atPoint = pointEnds.get(topic.name());
+      List<Long> known = follows ? atPoint : topic.formerIds().ends().get(origin);
       List<Long> copied = new ArrayList<>();
       List<Long> stable = new ArrayList<>();
       for (TopicPartition each : topic.partitions()) {
-        long before = each.partition() < known.size() ? known.get(each.partition()) : 0;
+
         long end =
             ends.get(each) instanceof Long now
-                    && (follows || (wasPending.contains(each) && !OffsetGap.endsAt(now)))
+                    && (follows
+                        || (wasPending.contains(each)
+                            && !OffsetGap.endsAt(now, endOf(each, atPoint))))
                 ? now
-                : before;
+                : endOf(each, known);
         copied.add(end);
         stable.add(open.firstAborted(each).orElse(end));
       }
@@ -129,6 +129,13 @@ record PartitionPromotion(
       changes.put(topic.name(), change);
     }
     claim.endpoint().configure(changes);
+  }
+
+  /// @param ends of the partition's topic, which may have had fewer partitions
+  private static long endOf(TopicPartition partition, @Nullable List<Long> ends) {
+    return ends != null && partition.partition() < ends.size()
+        ? ends.get(partition.partition())
+        : 0;
   }
 
   /// The change of a topic's list of pending partitions. Release 0.5 does not know the config.
