@@ -10,8 +10,12 @@ import barnabas.record.RecordBatch;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the visible batches of a partition's range in order. Owned by one thread.
@@ -21,11 +25,17 @@ public final class BatchStream {
 
   private static final int DECOMPRESSED_BYTES_MAX = 1 << 30;
 
+  private static final int HIDDEN_RECORDS_MAX = 10_000;
+
   private final IntSupplier fetchBytes;
   private final PartitionCursor cursor;
   private final Range range;
   private final ArrayDeque<RecordBatch> batches = new ArrayDeque<>();
   private final ArrayDeque<Record> records = new ArrayDeque<>();
+
+  /// The hashes of the last markers and aborted records, by offset.
+  private final TreeMap<Long, Integer> hidden = new TreeMap<>();
+
   private boolean sawGap;
 
   /// The offsets from `from` to before `until`.
@@ -105,6 +115,11 @@ public final class BatchStream {
     return sawGap;
   }
 
+  /// Whether a marker, or an aborted record other than this one, was just passed at its offset.
+  public boolean hidesAnother(Record record) {
+    return hidden.getOrDefault(record.offset(), record.hashCode()) != record.hashCode();
+  }
+
   public void skipRecord() {
     records.remove();
   }
@@ -117,7 +132,22 @@ public final class BatchStream {
       }
       sawGap |= fetched.hasGap();
       batches.addAll(fetched.visible());
+      noteHidden(fetched.all());
     }
     return batches.peek();
+  }
+
+  private void noteHidden(List<RecordBatch> fetched) {
+    Set<Long> visible = batches.stream().map(RecordBatch::baseOffset).collect(Collectors.toSet());
+    for (RecordBatch batch : fetched) {
+      if (batch.baseOffset() < range.until() && !visible.contains(batch.baseOffset())) {
+        for (Record record : batch.records(DECOMPRESSED_BYTES_MAX)) {
+          hidden.put(record.offset(), record.hashCode());
+          if (hidden.size() > HIDDEN_RECORDS_MAX) {
+            hidden.pollFirstEntry();
+          }
+        }
+      }
+    }
   }
 }

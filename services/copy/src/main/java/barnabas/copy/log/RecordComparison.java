@@ -163,7 +163,9 @@ public final class RecordComparison {
   /// @return false if compaction can't have removed the record from the other side
   private static boolean noteUnmatched(
       Record record, BatchStream other, Map<Long, Long> unmatched) {
-    if (!(record.key() instanceof ByteBuffer key) || !other.sawGap()) {
+    if (!(record.key() instanceof ByteBuffer key)
+        || !other.sawGap()
+        || other.hidesAnother(record)) {
       return false;
     }
     if (record.value() == null) {
