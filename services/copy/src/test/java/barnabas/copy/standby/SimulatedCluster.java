@@ -11,11 +11,14 @@ import barnabas.link.Peer;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.directory.LogDirectorySettings;
 import barnabas.metadata.config.ConfigCatalogue;
+import barnabas.metadata.config.ConfigResource;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.Configs;
 import barnabas.quorum.Discovery;
 import barnabas.quorum.QuorumSettings;
+import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimNode;
+import barnabas.sim.ports.SimObjectStore;
 import barnabas.sim.ports.SimWorld;
 import barnabas.world.HeapBudget;
 import barnabas.world.Network;
@@ -44,6 +47,10 @@ final class SimulatedCluster {
   private final Set<SimNode> running = new HashSet<>();
   private final Map<SimNode, Node> serving = new LinkedHashMap<>();
   private final Map<String, String> settings;
+  private final SimObjectStore store;
+
+  /// The disks of all nodes and the bucket, at one moment.
+  record Snapshot(List<SimMedium.Image> disks, Map<String, byte[]> objects) {}
 
   SimulatedCluster(SimWorld world, String name, int count) {
     this(world, name, count, Map.of());
@@ -53,6 +60,7 @@ final class SimulatedCluster {
     this.settings = settings;
     this.world = world;
     this.name = name;
+    this.store = new SimObjectStore(world);
     for (int id = 1; id <= count; id++) {
       machines.add(world.node(name + "-" + id));
     }
@@ -74,6 +82,37 @@ final class SimulatedCluster {
     return serving.values().iterator().next().image();
   }
 
+  /// Those of the running nodes.
+  List<ClusterImage> images() {
+    return serving.values().stream().map(Node::image).toList();
+  }
+
+  /// A topic's config that is in force.
+  String config(ClusterImage image, String topic, String key) {
+    return new Configs(CATALOGUE, 1, new TreeMap<>(settings))
+        .topic(image, image.configs(ConfigResource.topic(topic)), key);
+  }
+
+  Network.Address addressOf(int id) {
+    return new Network.Address(name + "-" + id, PORT);
+  }
+
+  Snapshot snapshot() {
+    return new Snapshot(
+        machines.stream().map(each -> each.medium("data").image()).toList(),
+        Map.copyOf(store.objects()));
+  }
+
+  void startFrom(Snapshot snapshot) {
+    machines.forEach(SimNode::kill);
+    for (int index = 0; index < machines.size(); index++) {
+      machines.get(index).medium("data").become(snapshot.disks.get(index));
+    }
+    store.objects().clear();
+    store.objects().putAll(snapshot.objects);
+    startAll();
+  }
+
   boolean isWhole() {
     return serving.size() == machines.size();
   }
@@ -91,6 +130,9 @@ final class SimulatedCluster {
             machine.work(),
             machine.randomness(),
             machine.meter());
+    if (settings.containsKey("remote.log.storage.url")) {
+      ports = ports.with(store.port(machine));
+    }
     var node = new Node(ports, settings(machines.indexOf(machine) + 1), SimulatedCluster::fail);
     machine.onDeath(
         () -> {
@@ -138,13 +180,15 @@ final class SimulatedCluster {
   }
 
   /// Compaction follows the writers closely.
-  private static LogDirectorySettings directorySettings() {
+  private LogDirectorySettings directorySettings() {
     LogDirectorySettings usual = LogDirectorySettings.DEFAULT;
     return new LogDirectorySettings(
         usual.checkpointMs(),
         usual.checkpointBytes(),
         0,
-        usual.retentionIntervalMs(),
+        Long.parseLong(
+            settings.getOrDefault(
+                "log.retention.check.interval.ms", Long.toString(usual.retentionIntervalMs()))),
         usual.journal(),
         usual.cache(),
         new CompactorSettings(true, 700, 2 << 20, 0.9, Double.MAX_VALUE, 64 << 10),

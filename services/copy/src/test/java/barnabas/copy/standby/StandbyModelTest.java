@@ -43,9 +43,14 @@ class StandbyModelTest {
   }
 
   private void run(long seed, Consumer<StandbyModel> part) {
+    logged(seed, log -> part.accept(new StandbyModel(seed, log)));
+  }
+
+  /// Runs a seed, whose failure shows its log.
+  static void logged(long seed, Consumer<PrintStream> model) {
     var log = new ByteArrayOutputStream();
     try {
-      part.accept(new StandbyModel(seed, new PrintStream(log, true, UTF_8)));
+      model.accept(new PrintStream(log, true, UTF_8));
     } catch (AssertionError | RuntimeException failure) {
       throw new AssertionError("seed " + seed + "\n" + log.toString(UTF_8), failure);
     }

@@ -1,0 +1,379 @@
+package barnabas.copy.standby;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import barnabas.client.ConfigAdmin.Resource;
+import barnabas.client.TopicPartition;
+import barnabas.sim.ports.SimNode;
+import barnabas.sim.ports.SimWorld;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Sequences of [OperatorModel] that each need one safeguard. Besides the assertions here,
+/// [OperatedPair] compares the whole state after each point and promotion.
+class StandbyOperationsTest {
+  private static final TopicPartition ORDERS = new TopicPartition("shop.orders", 0);
+  private static final TopicPartition TABLE = new TopicPartition("table", 0);
+
+  private final SimWorld world = new SimWorld(1);
+  private OperatedPair pair;
+
+  @Test
+  void aRollbackOfThePrimaryUndoesNoSettingOfTheStandby() {
+    start(1, 1);
+    pair.change(east -> east.configure(Resource.topic(ORDERS.topic()), "retention.ms", "5000"));
+    pair.change(east -> east.setPassword("revoked"));
+    pair.takeSnapshot(pair.primary);
+    pair.change(east -> east.configure(Resource.topic(ORDERS.topic()), "retention.ms", "-1"));
+    write(ORDERS, 100);
+    pair.change(east -> east.setPassword("added"));
+    pair.change(east -> east.deleteUser("revoked"));
+    pair.follow();
+
+    pair.rollBack(pair.primary);
+    assertThat(pair.follow()).isFalse();
+    pair.promote();
+    world.runFor(10_000);
+
+    assertThat(pair.primary.state().logs().get(ORDERS).entries()).hasSize(100);
+    assertThat(pair.primary.nodes.image().users().names()).containsExactly("added");
+  }
+
+  @Test
+  void aRollbackThatLosesOnlyASettingStopsThePoints() {
+    start(1, 1);
+    pair.change(east -> east.setPassword("revoked"));
+    pair.takeSnapshot(pair.primary);
+    pair.change(east -> east.deleteUser("revoked"));
+    pair.follow();
+    pair.stopCopier();
+
+    pair.rollBack(pair.primary);
+
+    assertThat(pair.follow()).isFalse();
+    assertThat(pair.standby.nodes.image().users().names()).isEmpty();
+  }
+
+  @Test
+  void aUserWhoIsRevokedJustBeforeTheLastPointStaysRevoked() {
+    start(1, 1);
+    pair.change(east -> east.setPassword("revoked"));
+    pair.follow();
+
+    pair.change(east -> east.deleteUser("revoked"));
+    assertThat(pair.round()).isTrue();
+    pair.promote();
+
+    assertThat(pair.primary.nodes.image().users().names()).isEmpty();
+  }
+
+  @Test
+  void aJobThatFirstRanAfterTheLastPointBeginsAgainAfterASwitchBack() {
+    start(1, 1);
+    write(ORDERS, 20);
+    pair.follow();
+    commit("job", TABLE);
+    pair.change(east -> east.commitOffset("job", ORDERS, 20));
+
+    pair.promote();
+    assertThat(pair.rejoin()).hasSize(1);
+    pair.follow();
+    pair.switchOver();
+
+    assertThat(pair.primaryState().groups()).isEmpty();
+    assertThat(pair.primaryState().transactionalIds()).isEmpty();
+    assertThat(pair.primaryState().logs().get(TABLE).entries()).isEmpty();
+  }
+
+  @Test
+  void aGroupThatIsDeletedWhileNoCopierRunsIsDeletedOnTheStandby() {
+    start(1, 1);
+    pair.change(east -> east.commitOffset("gone", ORDERS, 0));
+    pair.follow();
+    pair.stopCopier();
+
+    pair.change(east -> east.deleteGroup("gone"));
+    pair.follow();
+
+    assertThat(pair.standby.state().groups()).isEmpty();
+  }
+
+  @Test
+  void aTopicReplacesOneWhoseNameCollidesWithIts() {
+    start(1, 1);
+
+    pair.change(east -> east.deleteTopic("shop.orders"));
+    pair.change(east -> east.createTopic("shop_orders", 1, 1, Map.of()));
+
+    assertThat(pair.round()).isTrue();
+    assertThat(pair.standby.state().topicIds()).containsOnlyKeys("shop_orders", "table");
+  }
+
+  @Test
+  void tieringIsSwitchedOnForATopicThatIsAlreadyCopied() {
+    start(1, 1);
+    pair.change(east -> east.configure(Resource.topic(ORDERS.topic()), "retention.ms", "-1"));
+    pair.follow();
+
+    pair.change(
+        east -> east.configure(Resource.topic(ORDERS.topic()), "remote.storage.enable", "true"));
+    pair.follow();
+    pair.switchOver();
+
+    assertThat(pair.primaryState().tiered()).containsExactly(ORDERS.topic());
+  }
+
+  @Test
+  void aRollbackThatCompactionHasHiddenStopsThePointsAndFailsTheDrill() {
+    start(1, 1);
+    pair.takeSnapshot(pair.primary);
+    List<String> undone = write(TABLE, 10);
+    pair.follow();
+    pair.stopCopier();
+
+    pair.rollBack(pair.primary);
+    for (int i = 0; i < 4; i++) {
+      pair.change(east -> east.write(TABLE, List.of("a", "b", "c", "d", "e"), false));
+      world.runFor(2_000);
+    }
+
+    assertThat(pair.primary.state().logs().get(TABLE).next(0)).isGreaterThanOrEqualTo(10);
+    assertThat(pair.follow()).isFalse();
+    assertThat(pair.drill()).isFalse();
+    assertThat(pair.rejoin()).containsExactlyInAnyOrderElementsOf(undone);
+    assertThat(pair.follow()).isTrue();
+  }
+
+  @Test
+  void aRecordAtTheOffsetOfAnAbortedOneIsADifferenceAlsoAfterAGap() {
+    start(1, 1);
+    pair.promote();
+    pair.rejoin();
+    pair.takeSnapshot(pair.primary);
+    pair.change(west -> west.begin("job", 2, List.of(ORDERS), "key0"));
+    pair.change(west -> west.end(false));
+    pair.follow();
+    pair.stopCopier();
+
+    pair.rollBack(pair.primary);
+    write(ORDERS, 2);
+    write(ORDERS, 2);
+    pair.rejoin();
+
+    assertThat(pair.follow()).isTrue();
+  }
+
+  @Test
+  void aTombstoneThatIsPurgedBeforeItIsCopiedStopsThePoints() {
+    start(1, 1);
+    pair.purgesTombstones = true;
+    pair.change(east -> east.configure(Resource.topic("table"), "delete.retention.ms", "100"));
+    write(TABLE, 2);
+    pair.follow();
+
+    pair.change(east -> east.write(TABLE, List.of("key0"), true));
+    for (int i = 0; i < 5; i++) {
+      world.runFor(2_000);
+      pair.change(east -> east.write(TABLE, List.of("other"), false));
+    }
+
+    assertThat(pair.follow()).isFalse();
+  }
+
+  @Test
+  void restartsAndCompactionDoNotStopThePoints() {
+    start(1, 1);
+    pair.change(east -> east.configure(Resource.topic("table"), "delete.retention.ms", "100"));
+    write(TABLE, 2);
+    pair.change(east -> east.write(TABLE, List.of("key0", "key1"), true));
+    pair.follow();
+    pair.stopCopier();
+
+    for (int i = 0; i < 5; i++) {
+      world.runFor(2_000);
+      pair.change(east -> east.write(TABLE, List.of("other"), false));
+    }
+    pair.primary.restart();
+    pair.standby.restart();
+
+    assertThat(pair.follow()).isTrue();
+  }
+
+  @Test
+  void aTopicThatIsCreatedWhileANodeIsDownSurvivesTheLossOfAnother() {
+    start(3, 3);
+    pair.standby.stopNode(3);
+    pair.change(east -> east.createTopic("late", 3, 3, Map.of()));
+    write(new TopicPartition("late", 0), 1);
+    pair.follow();
+    pair.standby.startNodes();
+
+    pair.standby.stopNode(1);
+
+    assertThat(pair.standby.unavailable()).isEmpty();
+    assertThat(pair.promote()).isTrue();
+  }
+
+  @Test
+  void aPartitionWithoutEnoughReplicasDelaysOnlyItself() {
+    start(3, 3);
+    pair.change(east -> east.createTopic("wide", 3, 1, Map.of()));
+    List<TopicPartition> all = pair.primary.partitions();
+    pair.change(east -> east.begin("job", 2, all, "key"));
+    pair.change(east -> east.end(true));
+    pair.change(east -> east.begin("job", 2, all, "key"));
+    pair.follow();
+    pair.change(east -> east.end(true));
+
+    pair.standby.stopNode(2);
+    assertThat(pair.standby.unavailable()).isNotEmpty().hasSizeLessThan(all.size());
+    assertThat(pair.drill()).isFalse();
+    assertThat(pair.promote()).isTrue();
+
+    pair.assertNoReaderSkips();
+    assertThat(pair.rejoin()).hasSize(all.size());
+  }
+
+  @Test
+  void aRejoinTellsOfUnsentRecordsThatTheOldPrimarysRetentionHasDeleted() {
+    start(1, 1);
+    var events = new TopicPartition(ClusterState.EXPIRING, 0);
+    pair.change(east -> east.createTopic(events.topic(), 1, 1, Map.of("retention.ms", "5000")));
+    pair.follow();
+    write(events, 10);
+    pair.primary.nodes.machines.forEach(SimNode::kill);
+    pair.promote();
+
+    world.runFor(10_000);
+    pair.standby.startNodes();
+    world.runFor(10_000);
+    assertThat(pair.standby.state().logs().get(events).start()).isEqualTo(10);
+
+    var command = new SimulatedCommand(world.node("rejoin"), System.err);
+    assertThat(
+            new Rejoin(
+                    command.site(pair.standby.nodes, ""), command.site(pair.primary.nodes, ""), "")
+                .plan())
+        .filteredOn(TopicDivergence::hasDiverged)
+        .extracting(TopicDivergence::deletedOffsets)
+        .containsExactly(10L);
+  }
+
+  @Test
+  void aReaderOfLostRecordsGetsTheNextRecordAfterEachOfTwoPromotions() {
+    start(1, 1);
+    for (int i = 0; i < 2; i++) {
+      write(ORDERS, 3);
+      long position = pair.primaryState().logs().get(ORDERS).end();
+
+      pair.promote();
+      write(TABLE, 1);
+
+      pair.assertNoReaderSkips();
+      assertThat(pair.primaryState().logs().get(ORDERS).end()).isGreaterThan(position);
+      pair.rejoin();
+      pair.follow();
+    }
+    long position = pair.primaryState().logs().get(ORDERS).end() + 3;
+    write(ORDERS, 3);
+    pair.promote();
+    List<String> next = write(ORDERS, 1);
+    long end = pair.primaryState().logs().get(ORDERS).end();
+    assertThat(ClusterState.read(pair.primary.client(), ORDERS, position, end))
+        .extracting(ClusterState.Entry::value)
+        .isEqualTo(next);
+  }
+
+  @Test
+  void onlyTheLastCommitOfThePointCanBeRepeated() {
+    start(1, 1);
+    commit("sink", ORDERS);
+    commit("sink", ORDERS);
+    pair.follow();
+    commit("sink", ORDERS);
+    OperatedCluster east = pair.primary;
+
+    pair.promote();
+
+    assertThat(east.begun)
+        .extracting(each -> pair.primary.confirmsCommit(each.getKey(), each.getValue()))
+        .containsExactly(false, true, false);
+  }
+
+  @Test
+  void noRecordArrivesBeforeASettingOrASchemaThatCameBeforeIt() {
+    for (boolean isSchema : List.of(false, true)) {
+      boolean hasCrashed = true;
+      for (int calls = 1; hasCrashed; calls++) {
+        pair = new OperatedPair(new SimWorld(calls), 1, 1, silence());
+        pair.change(east -> east.createTopic(ORDERS.topic(), 1, 1, Map.of()));
+        pair.change(
+            east -> east.createTopic("_schemas", 1, 1, Map.of("cleanup.policy", "compact")));
+        pair.follow();
+        if (isSchema) {
+          write(new TopicPartition("_schemas", 0), 1);
+        } else {
+          pair.change(east -> east.allow("ann", true));
+        }
+        write(ORDERS, 1);
+
+        pair.crashCopierIn(calls);
+        hasCrashed = !pair.round();
+
+        assertThat(pair.promote()).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void aLargeBacklogIsNotStagedAndItsDeletionsStillWaitForThePoint() {
+    start(1, 1);
+    pair.change(east -> east.allow("ann", true));
+    pair.change(east -> east.deleteTopic("table"));
+    write(ORDERS, 100_001);
+    List<Boolean> hasTable = new ArrayList<>();
+    pair.betweenCalls =
+        () -> {
+          if (pair.standby.client().endOffsets(List.of(ORDERS)).get(ORDERS) > 0) {
+            assertThat(pair.standby.nodes.image().acls().all()).hasSize(1);
+            hasTable.add(pair.standby.nodes.image().topic("table") != null);
+          }
+        };
+
+    assertThat(pair.round()).isTrue();
+
+    assertThat(hasTable).as("once records have arrived").startsWith(true);
+    assertThat(pair.standby.state().topicIds()).containsOnlyKeys(ORDERS.topic());
+  }
+
+  private void start(int eastNodes, int westNodes) {
+    pair = new OperatedPair(world, eastNodes, westNodes, silence());
+    pair.change(east -> east.createTopic(ORDERS.topic(), 1, eastNodes, Map.of()));
+    var compacted =
+        Map.of("cleanup.policy", "compact", "segment.ms", "300", "min.cleanable.dirty.ratio", "0");
+    pair.change(east -> east.createTopic(TABLE.topic(), 1, eastNodes, compacted));
+    pair.follow();
+  }
+
+  private static PrintStream silence() {
+    return new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
+  }
+
+  private List<String> write(TopicPartition partition, int count) {
+    List<String> keys = IntStream.range(0, count).mapToObj(index -> "key" + index).toList();
+    List<String> values = new ArrayList<>();
+    pair.change(cluster -> values.addAll(cluster.write(partition, keys, false)));
+    return values;
+  }
+
+  private void commit(String id, TopicPartition partition) {
+    pair.change(cluster -> cluster.begin(id, 2, List.of(partition), "key"));
+    pair.change(cluster -> cluster.end(true));
+  }
+}
