@@ -174,6 +174,11 @@ final class PartitionBackup {
         partition);
     follower.raiseStart(each -> append(each, packs));
     fullBytes = fullBytes == 0 ? state().bytes() : fullBytes;
+    addMarkers(commits, packs);
+    packs.changed(this);
+  }
+
+  private void addMarkers(List<TakeStandbyPointResponse.PointCommit> commits, PackWriter packs) {
     var bytes = new ByteArrayOutputStream();
     for (var each : commits) {
       bytes.writeBytes(
@@ -187,7 +192,6 @@ final class PartitionBackup {
       RecordBatches.in(ByteBuffer.wrap(bytes.toByteArray())).forEach(markers::add);
       pieces.add(packs.add(this, markers, ByteBuffer.wrap(bytes.toByteArray())));
     }
-    packs.changed(this);
   }
 
   /// Notes that all its pieces so far are stored.

@@ -95,24 +95,23 @@ public record OpenTransactions(
     open.forEach(
         (partition, transactions) -> {
           long end = requireNonNull(ends.get(partition));
-          var markers = new ByteArrayOutputStream();
-          for (int i = 0; i < transactions.size(); i++) {
-            Open each = transactions.get(i);
-            markers.writeBytes(
-                Bytes.copy(
-                    marker(
-                            each.commits(),
-                            each.producerId,
-                            each.commits() ? each.committedMs : abortedMs,
-                            end + i)
-                        .bytes()));
-          }
-          Uuid id = requireNonNull(topics.get(partition.topic())).topicId();
-          appends.add(
-              partition, new CopyAdmin.Batches(id, end, 0, ByteBuffer.wrap(markers.toByteArray())));
+          addMarkers(appends, partition, end, abortedMs);
           after.put(partition, end + transactions.size());
         });
     appends.flush();
     return after;
+  }
+
+  private void addMarkers(Appends appends, TopicPartition partition, long end, long abortedMs) {
+    var markers = new ByteArrayOutputStream();
+    long offset = end;
+    for (Open each : requireNonNull(open.get(partition))) {
+      long timeMs = each.commits() ? each.committedMs : abortedMs;
+      markers.writeBytes(
+          Bytes.copy(marker(each.commits(), each.producerId, timeMs, offset++).bytes()));
+    }
+    Uuid id = requireNonNull(topics.get(partition.topic())).topicId();
+    appends.add(
+        partition, new CopyAdmin.Batches(id, end, 0, ByteBuffer.wrap(markers.toByteArray())));
   }
 }

@@ -34,12 +34,13 @@ import barnabas.wire.DeleteAclsResponse;
 import barnabas.wire.DeleteTopicsResponse;
 import barnabas.wire.DescribeTransactionsResponse;
 import barnabas.wire.EndTxnRequest;
-import barnabas.wire.EndTxnResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Frame;
 import barnabas.wire.IncrementalAlterConfigsResponse;
+import barnabas.wire.ListOffsetsRequest;
 import barnabas.wire.Reader;
 import barnabas.wire.RequestHeader;
+import barnabas.wire.RequestMessage;
 import barnabas.wire.ResponseHeader;
 import barnabas.wire.Writer;
 import java.io.PrintStream;
@@ -145,6 +146,7 @@ final class OperatedCluster {
   }
 
   void stopNode(int id) {
+    say("stop node " + id);
     nodes.machines.get(id - 1).kill();
     await("the node is fenced", () -> nodes.images().stream().noneMatch(each -> each.isActive(id)));
     reconnect();
@@ -152,12 +154,14 @@ final class OperatedCluster {
 
   void startNodes() {
     if (!nodes.isWhole()) {
+      say("start the nodes");
       nodes.startAll();
       awaitReplicas();
     }
   }
 
   void restart() {
+    say("restart");
     nodes.machines.forEach(SimNode::kill);
     startNodes();
   }
@@ -331,13 +335,29 @@ final class OperatedCluster {
         return false;
       }
       int index = Math.abs(id.hashCode()) % states.partitions().size();
-      ErrorCode code = new EndTxnCall().ask(states.partitions().get(index).leader(), request);
+      ErrorCode code = new RawCall().ask(states.partitions().get(index).leader(), request);
       if (!code.retriable()) {
         return code == ErrorCode.NONE;
       }
       world.runFor(100);
     }
     throw new AssertionError("no coordinator answers for " + id);
+  }
+
+  /// Whether the leader tells a client the partition's end.
+  boolean serves(TopicPartition partition) {
+    var end =
+        ListOffsetsRequest.ListOffsetsPartition.DEFAULT
+            .withPartitionIndex(partition.partition())
+            .withTimestamp(Admin.LATEST);
+    var request =
+        ListOffsetsRequest.DEFAULT
+            .withReplicaId(-1)
+            .withTopics(
+                List.of(new ListOffsetsRequest.ListOffsetsTopic(partition.topic(), List.of(end))));
+    int leader =
+        nodes.image().topic(partition.topic()).partitions().get(partition.partition()).leader();
+    return new RawCall().ask(leader, request) == ErrorCode.NONE;
   }
 
   void say(String line) {
@@ -433,16 +453,16 @@ final class OperatedCluster {
     throw new AssertionError("a producer has failed with " + code + ": " + message);
   }
 
-  /// A connection for one request, which no producer would send for an identity of another.
-  private final class EndTxnCall extends FrameCollector {
+  /// A connection for one request, without a client's checks and retries.
+  private final class RawCall extends FrameCollector {
     private static final short VERSION = 3;
 
-    EndTxnCall() {
+    RawCall() {
       super(1 << 10);
     }
 
-    ErrorCode ask(int broker, EndTxnRequest request) {
-      SimNode machine = world.node("recovering-producer");
+    ErrorCode ask(int broker, RequestMessage request) {
+      SimNode machine = world.node("raw-client");
       machine.network().connect(machine.loop("client"), nodes.addressOf(broker), this);
       assertThat(world.runUntil(() -> connection != null, WAIT_MS_MAX)).isTrue();
       ApiKey key = request.apiKey();
@@ -452,7 +472,7 @@ final class OperatedCluster {
       machine.kill();
       var in = new Reader(frames.remove());
       var _ = ResponseHeader.read(in, key.responseHeaderVersion(VERSION));
-      return ErrorCode.of(EndTxnResponse.read(in, VERSION).errorCode());
+      return ErrorCode.firstIn(key.readResponse(in, VERSION));
     }
   }
 }

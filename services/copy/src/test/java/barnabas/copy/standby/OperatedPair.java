@@ -36,7 +36,7 @@ final class OperatedPair {
   OperatedCluster primary;
   OperatedCluster standby;
 
-  /// Runs between two calls of the copier.
+  /// Runs between two calls of the copier or of another command.
   Runnable betweenCalls = () -> {};
 
   /// Gives the number of the call in which a command is killed.
@@ -202,6 +202,7 @@ final class OperatedPair {
   /// @return false if it is refused for lack of a point
   boolean promote() {
     boolean mustWork = drill() || hasPoint;
+    SortedSet<TopicPartition> unavailable = standby.unavailable();
     standby.say("promote");
     SortedSet<TopicPartition> pending;
     try {
@@ -211,10 +212,15 @@ final class OperatedPair {
       return false;
     }
     world.runFor(100);
-    assertThat(pending).as("the delayed partitions").isEqualTo(standby.unavailable());
-    int index = matchLastPoint("the promoted cluster", standby.state(pending), true);
-    if (!pending.isEmpty()) {
+    assertThat(pending)
+        .as("the delayed partitions")
+        .containsAll(unavailable)
+        .isSubsetOf(standby.unavailable());
+    betweenCalls = () -> {};
+    int index = matchLastPoint("the promoted cluster", standby.state(standby.unavailable()), true);
+    if (!standby.unavailable().isEmpty()) {
       standby.startNodes();
+      assertThat(pending).as("not finished yet").noneMatch(standby::serves);
       assertThat(repeat(this::runPromotion).pending()).isEmpty();
       index = matchLastPoint("the finished promotion", standby.state(), true);
     }
@@ -271,7 +277,7 @@ final class OperatedPair {
                 assertThat(
                         saved.contains(entry.value())
                             || other.seen().contains(entry.value())
-                            || (mayStop && isBeforeStart(entry, partition, other)))
+                            || (mayStop && isRemovedBy(other, entry, partition)))
                     .as("%s of %s is saved or at the primary", entry, partition)
                     .isTrue());
     forgetRollbacks();
@@ -391,6 +397,19 @@ final class OperatedPair {
     return lost;
   }
 
+  /// After a rollback both clusters have other records at one offset. Nothing shows that, once the
+  /// primary has deleted its own or replaced it by a later record of that key.
+  private static boolean isRemovedBy(
+      ClusterState state, ClusterState.Entry entry, TopicPartition partition) {
+    return isBeforeStart(entry, partition, state)
+        || (state.logs().get(partition) instanceof ClusterState.Log log
+            && log.isCompacted()
+            && log.next(entry.offset()) > entry.offset()
+            && log.entries().stream()
+                .anyMatch(
+                    each -> each.key().equals(entry.key()) && each.offset() > entry.offset()));
+  }
+
   private static boolean isBeforeStart(
       ClusterState.Entry entry, TopicPartition partition, ClusterState state) {
     return state.logs().get(partition) instanceof ClusterState.Log log
@@ -449,16 +468,19 @@ final class OperatedPair {
     for (int attempt = 1; ; attempt++) {
       SimulatedCommand command = command();
       command.crashAfter(attempt < ATTEMPTS_MAX / 2 ? callsUntilCrash.getAsLong() : Long.MAX_VALUE);
+      command.beforeCall = () -> betweenCalls.run();
       try {
         return task.apply(command);
       } catch (SimulatedCommand.Crash _) {
         standby.say("the command crashes");
       } catch (ToolFailure failure) {
         standby.say("the command fails: " + failure);
-        if (attempt == ATTEMPTS_MAX
-            || !(Endpoint.isTemporary(failure) || Claim.isFenced(failure))) {
+        if (!Endpoint.isTemporary(failure) && !Claim.isFenced(failure)) {
           throw failure;
         }
+        assertThat(attempt)
+            .as("the command succeeds when it is repeated: %s", failure)
+            .isLessThan(ATTEMPTS_MAX);
       } finally {
         command.machine.kill();
       }

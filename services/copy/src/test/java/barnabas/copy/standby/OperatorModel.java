@@ -100,6 +100,7 @@ final class OperatorModel {
             switch (random.nextInt(25)) {
               case 0 -> pair.rollBack(either);
               case 1 -> either.restart();
+              case 2 -> stopNode(pair.standby);
               default -> pair.change(this::change);
             }
           }
@@ -128,13 +129,18 @@ final class OperatorModel {
   }
 
   private void promoteAndRejoin() {
-    if (pair.standby.nodes.machines.size() > 1
-        && pair.standby.nodes.isWhole()
-        && random.chance(70)) {
-      pair.standby.say("stop a node");
-      pair.standby.stopNode(1 + random.nextInt(3));
-    }
-    if (!pair.promote()) {
+    long[] callsUntilStop = {random.chance(50) ? 0 : random.upTo(80)};
+    Runnable stop =
+        () -> {
+          if (callsUntilStop[0]-- == 0) {
+            stopNode(pair.standby);
+          }
+        };
+    stop.run();
+    pair.betweenCalls = stop;
+    boolean isPromoted = pair.promote();
+    pair.betweenCalls = () -> {};
+    if (!isPromoted) {
       return;
     }
     for (int i = random.nextInt(4); i > 0; i--) {
@@ -148,16 +154,22 @@ final class OperatorModel {
   }
 
   private void stopOrStartNodes(OperatedCluster cluster) {
-    cluster.say("stop or start nodes");
+
     if (!cluster.nodes.isWhole()) {
       cluster.startNodes();
     } else if (cluster.nodes.machines.size() == 1 || random.chance(25)) {
       cluster.restart();
     } else {
-      cluster.stopNode(1 + random.nextInt(3));
+      stopNode(cluster);
       if (cluster == pair.primary) {
         startNeededNodes(cluster);
       }
+    }
+  }
+
+  private void stopNode(OperatedCluster cluster) {
+    if (cluster.nodes.machines.size() > 1 && cluster.nodes.isWhole()) {
+      cluster.stopNode(1 + random.nextInt(3));
     }
   }
 

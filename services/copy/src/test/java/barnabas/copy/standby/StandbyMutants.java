@@ -16,18 +16,54 @@ class StandbyMutants {
   @CsvSource({
     "coordinator.transaction.DecisionPause, holds, pointsAreStatesOfTheSource, 2",
     "coordinator.transaction.DecisionPause, addMissingMarkers, pointsAreStatesOfTheSource, 0",
-    "copy.standby.PartitionFollower, needsPoint, promotesAStateOfTheSource, 0",
-    "copy.standby.PartitionFollower, isLacking, promotesAStateOfTheSource, 2",
-    "copy.standby.FollowedGroups, commit, promotesAStateOfTheSource, 0",
-    "copy.standby.OpenTransactions, isNextOfProducer, promotesAStateOfTheSource, 0",
-    "copy.standby.Promotion, applyPoint, promotesAStateOfTheSource, 17",
-    "copy.standby.OpenTransactions, end, promotesAStateOfTheSource, 0",
+    "copy.standby.FollowedLogs, needsPoint, promotesAStateOfTheSource, 0",
+    "copy.log.Append, hasGap, promotesAStateOfTheSource, 2",
+    "copy.state.GroupReplay, end, promotesAStateOfTheSource, 0",
+    "copy.standby.LastPoint, isNextOfProducer, promotesAStateOfTheSource, 0",
+    "copy.state.GroupUpdates, send, promotesAStateOfTheSource, 0",
+    "copy.log.OpenTransactions$Open, commits, promotesAStateOfTheSource, 0",
+    "copy.log.OpenTransactions, addMarkers, promotesAStateOfTheSource, 0",
     "copy.standby.Closing, endTransactions, survivesFailOverRejoinAndSwitch, 0"
   })
   void aModelRevealsAMissingSafeguard(String type, String method, String test, long firstSeed)
       throws Exception {
-    Object tests = new Mutant(type, method).create(StandbyModelTest.class);
+    assertRevealed(type, method, StandbyModelTest.class, test, firstSeed);
+  }
 
+  @ParameterizedTest
+  @CsvSource({"copy.backup.PartitionBackup, addMarkers, 0"})
+  void theModelOfBackupsRevealsAMissingSafeguard(String type, String method, long firstSeed)
+      throws Exception {
+    assertRevealed(
+        type, method, BackupPointModelTest.class, "eachBackupIsAStateOfItsCluster", firstSeed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "copy.standby.Copier, requireSameHistory, aRollbackThatLosesOnlyASettingStopsThePoints",
+    "copy.standby.Copier, hasChange, noRecordArrivesBeforeASettingOrASchemaThatCameBeforeIt",
+    "copy.standby.Copier, backlog, aLargeBacklogIsNotStagedAndItsDeletionsStillWaitForThePoint",
+    "copy.log.PartitionFollower, needsProof, aRollbackThatCompactionHasHiddenStopsThePointsAndFailsTheDrill",
+    "copy.log.PartitionFollower, notePurged, aTombstoneThatIsPurgedBeforeItIsCopiedStopsThePoints",
+    "copy.cluster.BatchStream, hidesAnother, aRecordAtTheOffsetOfAnAbortedOneIsADifferenceAlsoAfterAGap",
+    "copy.state.GroupReplay, refresh, aJobThatFirstRanAfterTheLastPointBeginsAgainAfterASwitchBack",
+    "copy.standby.Rejoin, forgetHistory, aJobThatFirstRanAfterTheLastPointBeginsAgainAfterASwitchBack",
+    "coordinator.transaction.IdExpiry, removeAll, aJobThatFirstRanAfterTheLastPointBeginsAgainAfterASwitchBack",
+    "coordinator.transaction.LastCommits, add, onlyTheLastCommitOfThePointCanBeRepeated",
+    "coordinator.transaction.EndTransaction, repeatsImportedCommit, onlyTheLastCommitOfThePointCanBeRepeated",
+    "copy.standby.OffsetGap, leave, aReaderOfLostRecordsGetsTheNextRecordAfterEachPromotion",
+    "broker.shard.PromotedTopics, isPending, aPartitionWithoutEnoughReplicasDelaysOnlyItself",
+    "copy.standby.PartitionPromotion, rememberEnds, aPartitionWithoutEnoughReplicasDelaysOnlyItself"
+  })
+  void aSequenceOfOperationsRevealsAMissingSafeguard(String type, String method, String test)
+      throws Exception {
+    assertThat(Mutant.fails(new Mutant(type, method).create(StandbyOperationsTest.class), test))
+        .isTrue();
+  }
+
+  private static void assertRevealed(
+      String type, String method, Class<?> model, String test, long firstSeed) throws Exception {
+    Object tests = new Mutant(type, method).create(model);
     long seed = firstSeed;
     do {
       assertThat(seed).as("the mutant is revealed").isLessThan(firstSeed + SEEDS_MAX);

@@ -132,6 +132,10 @@ class StandbyOperationsTest {
   @Test
   void aRollbackThatCompactionHasHiddenStopsThePointsAndFailsTheDrill() {
     start(1, 1);
+    // The first producer changes the metadata, whose rollback would show.
+    write(ORDERS, 1);
+    pair.follow();
+    pair.follow();
     pair.takeSnapshot(pair.primary);
     List<String> undone = write(TABLE, 10);
     pair.follow();
@@ -266,7 +270,7 @@ class StandbyOperationsTest {
   }
 
   @Test
-  void aReaderOfLostRecordsGetsTheNextRecordAfterEachOfTwoPromotions() {
+  void aReaderOfLostRecordsGetsTheNextRecordAfterEachPromotion() {
     start(1, 1);
     for (int i = 0; i < 2; i++) {
       write(ORDERS, 3);

@@ -127,7 +127,8 @@ public final class Mutant extends ClassLoader {
       code.iconst_0().ireturn();
     } else if (parameters == 0 && result == TypeKind.REFERENCE) {
       code.aconst_null().areturn();
-    } else if (parameters == 0 && result == TypeKind.LONG) {
+    } else if (result == TypeKind.LONG
+        && (parameters == 0 || !type.parameterType(0).isPrimitive())) {
       code.lconst_0().lreturn();
     } else {
       code.loadLocal(result, code.parameterSlot(0)).return_(result);
