@@ -27,6 +27,10 @@ public record FormerIds(Map<String, List<Long>> ends, Map<String, List<Long>> ep
   /// Below the limit of a config's value.
   private static final int CHARS_MAX = 32_000;
 
+  /// A standby's promotion leaves more than this many offsets unused, up to a multiple of it. It is
+  /// more records than a partition of the primary can have accepted after the last point.
+  public static final long UNUSED_OFFSETS_MIN = 1_000_000_000;
+
   /// Ignores malformed entries.
   public static FormerIds parse(String config) {
     Map<String, List<Long>> ends = new LinkedHashMap<>();
@@ -116,6 +120,20 @@ public record FormerIds(Map<String, List<Long>> ends, Map<String, List<Long>> ep
   /// does not know which tombstones compaction had removed before that.
   public long copiedEnd(int partition) {
     return ends.keySet().stream().mapToLong(id -> numberOf(ends, id, partition)).max().orElse(0);
+  }
+
+  /// Whether offsets without records are those that a promotion has left unused, and so no loss.
+  /// Compaction is unlikely to remove exactly the range from a copy's end to such a round number.
+  ///
+  /// @param until the offset after them
+  public boolean areUnused(int partition, long from, long until) {
+    return until % UNUSED_OFFSETS_MIN == 0
+        && ends.keySet().stream()
+            .mapToLong(id -> numberOf(ends, id, partition))
+            .filter(end -> end < until)
+            .max()
+            .stream()
+            .anyMatch(end -> end <= from && until - end > UNUSED_OFFSETS_MIN);
   }
 
   /// The leader epoch of a partition's last batch in the backup of the topic with that id; -1 if

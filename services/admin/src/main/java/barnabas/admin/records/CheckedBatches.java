@@ -2,6 +2,7 @@ package barnabas.admin.records;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.CopyAdmin;
+import barnabas.client.FormerIds;
 import barnabas.client.TopicPartition;
 import barnabas.record.BoundedRecords;
 import barnabas.record.RecordBatch;
@@ -10,7 +11,6 @@ import barnabas.wire.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The whole batches of one fetch whose format and CRC are right. They end before a bad batch, so
@@ -61,38 +61,42 @@ public record CheckedBatches(long fromOffset, CopyAdmin.Fetched response, List<R
             < all.getLast().nextOffset() - Math.min(fromOffset, all.getFirst().baseOffset());
   }
 
-  /// Whether compaction may have removed a tombstone or a marker here, whose earlier records the
-  /// reader has. Only the log can tell, since the topic's configs may have changed since then.
+  /// Whether an offset from this one on has lost its record. The first batch may also lack earlier
+  /// ones.
   ///
-  /// @param knownOffset before it, the reader has read all, or has no record that was deleted
-  /// @param purgedOffset asks the leader for [barnabas.wire.OwnTimestamps#PURGED]. It must do so
-  ///   after the fetch, and is needed only at a gap
-  public boolean mayLackTombstone(long knownOffset, LongSupplier purgedOffset) {
-    return hasGap() && purgedOffset.getAsLong() > knownOffset;
-  }
-
-  /// Whether an offset from this one on has no record. The first batch may also lack earlier ones.
-  public boolean lacksRecordFrom(long offset) {
-    long first = Math.max(offset, fromOffset);
-    long count = 0;
+  /// @param formerIds of the topic, which tell the offsets that never had a record
+  public boolean lacksRecordFrom(long offset, FormerIds formerIds, int partition) {
+    long next = Math.max(offset, fromOffset);
     for (RecordBatch batch : all) {
-      if (batch.baseOffset() >= first) {
-        count += batch.recordCount();
-      } else if (batch.recordCount() == batch.nextOffset() - batch.baseOffset()) {
-        count += Math.max(0, batch.nextOffset() - first);
-      } else if (batch.nextOffset() > first) {
-        try (var records = new BoundedRecords(batch, 0)) {
-          while (records.hasNext()) {
-            count += records.next().offset() >= first ? 1 : 0;
-          }
+      if (batch.recordCount() > 0 && batch.nextOffset() > next) {
+        long base = batch.baseOffset();
+        if ((base > next && !formerIds.areUnused(partition, next, base))
+            || lacksRecordFrom(Math.max(next, base), batch)) {
+          return true;
         }
+        next = batch.nextOffset();
       }
     }
-    return count < nextOffset() - first;
+    return next < nextOffset() && !formerIds.areUnused(partition, next, nextOffset());
   }
 
   public ByteBuffer bytes() {
     return response.bytes().slice(0, all.stream().mapToInt(RecordBatch::sizeInBytes).sum());
+  }
+
+  private static boolean lacksRecordFrom(long first, RecordBatch batch) {
+    if (batch.recordCount() == batch.nextOffset() - batch.baseOffset()) {
+      return false;
+    } else if (first == batch.baseOffset()) {
+      return true;
+    }
+    long count = 0;
+    try (var records = new BoundedRecords(batch, 0)) {
+      while (records.hasNext()) {
+        count += records.next().offset() >= first ? 1 : 0;
+      }
+    }
+    return count < batch.nextOffset() - first;
   }
 
   /// Not CORRUPT_MESSAGE, which callers would retry.

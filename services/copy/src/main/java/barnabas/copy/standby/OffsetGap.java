@@ -1,5 +1,6 @@
 package barnabas.copy.standby;
 
+import static barnabas.client.FormerIds.UNUSED_OFFSETS_MIN;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.connection.Lookups;
@@ -34,8 +35,6 @@ import java.util.function.ToLongFunction;
 /// clients and applications that store their offsets elsewhere do not. After a gap, every client
 /// finds them.
 final class OffsetGap {
-  /// More records than a partition of the primary can have accepted after the last point.
-  private static final long OFFSETS_MIN = 1_000_000_000;
 
   /// The same for schemas: a running client would use a lost id that the registry has given out
   /// again.
@@ -46,7 +45,7 @@ final class OffsetGap {
   /// Whether a log ends with the gap of this promotion. Each gap ends at a round number, and one
   /// within the point is of an earlier promotion.
   static boolean endsAt(long offset, long pointEnd) {
-    return offset > pointEnd && offset % OFFSETS_MIN == 0;
+    return offset > pointEnd && offset % UNUSED_OFFSETS_MIN == 0;
   }
 
   /// Appends the gaps. The topics of services need none, since their readers start with the
@@ -84,7 +83,7 @@ final class OffsetGap {
   }
 
   private static long after(long end) {
-    return (end / OFFSETS_MIN + 2) * OFFSETS_MIN;
+    return (end / UNUSED_OFFSETS_MIN + 2) * UNUSED_OFFSETS_MIN;
   }
 
   /// A group that has read everything would show the gap as its lag until the next record. A group

@@ -247,10 +247,12 @@ final class TopicReader {
     }
   }
 
+  /// Only the log can tell, since the topic's configs may have changed since a compaction. The
+  /// leader must be asked for its purges after the fetch.
   private void requireUncompacted(TopicPartition partition, CheckedBatches batches) {
     int index = partition.partition();
     long known = Math.max(offsets[index], compacted[index]);
-    if (guarded == Layout.Mode.APPEND && batches.lacksRecordFrom(known)) {
+    if (guarded == Layout.Mode.APPEND && batches.lacksRecordFrom(known, formerIds, index)) {
       losses.blockUnlessAccepted(
           "compaction",
           "compaction has removed records before the table had them, from offset %d of %s on; to prevent that, set min.compaction.lag.ms well above the commit interval"
@@ -259,8 +261,8 @@ final class TopicReader {
       compacted[index] = Math.max(compacted[index], batches.nextOffset());
     } else if (guarded != null
         && guarded != Layout.Mode.APPEND
-        && batches.mayLackTombstone(
-            known, () -> requireNonNull(purged(List.of(partition)).get(partition)))) {
+        && batches.lacksRecordFrom(offsets[index], formerIds, index)
+        && requireNonNull(purged(List.of(partition)).get(partition)) > known) {
       if (!firstLoad.outrunsPurges()) {
         losses.blockUnlessAccepted(
             "compaction",

@@ -7,6 +7,7 @@ import barnabas.admin.records.CheckedBatches;
 import barnabas.client.CopyAdmin;
 import barnabas.client.FormerIds;
 import barnabas.client.TopicPartition;
+import barnabas.record.BatchFilter;
 import barnabas.record.BoundedRecords;
 import barnabas.record.RecordBatch;
 import barnabas.tables.writer.ModelRecords.Sent;
@@ -129,6 +130,18 @@ final class ModelTopic {
 
   /// Deletes the topic, and imports the backup as the command `restore` does.
   void restore(Backup backup) {
+    restore(backup, List.of());
+  }
+
+  /// As a standby that has the backup's records is promoted. The history no longer has the offsets.
+  void promote(Backup backup) {
+    long end = backup.history.getFirst().size();
+    restore(
+        backup, List.of(BatchFilter.placeholder(end, 2 * FormerIds.UNUSED_OFFSETS_MIN - 1, 0, -1)));
+  }
+
+  /// @param gap follows the records of the first partition
+  private void restore(Backup backup, List<RecordBatch> gap) {
     rig.admin.deleteTopic(topic.name).join();
     Map<String, String> configs = new HashMap<>(KEEPING);
     configs.put("import.source", "backup");
@@ -138,11 +151,15 @@ final class ModelTopic {
     for (int i = 0; i < ends.size(); i++) {
       ByteBuffer bytes = ByteBuffer.allocate(1 << 20);
       backup.batches.get(i).forEach(batch -> bytes.put(batch.bytes()));
+      List<RecordBatch> more = i == 0 ? gap : List.of();
+      more.forEach(batch -> bytes.put(batch.bytes()));
       var batches =
           Map.of(partition(i), new CopyAdmin.Batches(id, 0, backup.starts.get(i), bytes.flip()));
       SortedMap<TopicPartition, ImportRecordsResponse.ImportResult> results =
           admin.ask((one, reply) -> new CopyAdmin(one).append(batches, reply));
-      assertThat(results.get(partition(i)).endOffset()).as("%s", results).isEqualTo(ends.get(i));
+      assertThat(results.get(partition(i)).endOffset())
+          .as("%s", results)
+          .isEqualTo(more.isEmpty() ? ends.get(i) : more.getLast().nextOffset());
     }
     Map<String, String> end = new HashMap<>();
     end.put("import.source", null);
