@@ -6,19 +6,27 @@ import barnabas.broker.measure.Lag;
 import barnabas.broker.measure.LagReport;
 import barnabas.coordinator.GroupSnapshot;
 import barnabas.record.BatchBuilder;
+import barnabas.record.BatchFilter;
+import barnabas.record.RecordBatch;
 import barnabas.sim.ports.SimWorld;
 import barnabas.wire.ConsumerGroupHeartbeatResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.FindCoordinatorRequest;
 import barnabas.wire.FindCoordinatorResponse;
+import barnabas.wire.ImportRecordsRequest;
+import barnabas.wire.ImportRecordsResponse;
 import barnabas.wire.OffsetCommitRequest;
 import barnabas.wire.OffsetCommitResponse;
+import barnabas.wire.Payload;
 import barnabas.wire.ProduceResponse;
+import barnabas.wire.Uuid;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that a broker tracks its groups' lag and detects the groups that are about to lose records
 /// to retention, over hours of simulated time.
@@ -58,6 +66,28 @@ class LagWatchTest {
     assertThat(lag().seconds(report().nowMs() + HOUR_MS)).isZero();
     assertThat(lag().endangered()).isFalse();
     assertThat(lag().deletedAtMs()).isEqualTo(-1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void theUnusedOffsetsOfAPromotionAreNoLag(int recordsAfter) {
+    Uuid topicId = node.createTopic("flights", 1, "import.source", "other");
+    ByteBuffer batches = ByteBuffer.allocate(1_000);
+    batches.put(BatchFilter.placeholder(0, 1_999_999_999, 0, RecordBatch.NONE).bytes());
+    if (recordsAfter > 0) {
+      RecordBatch later = RecordBatch.at(OneNode.batch("value"));
+      later.assign(2_000_000_000, 0);
+      batches.put(later.bytes());
+    }
+    var partition =
+        new ImportRecordsRequest.ImportedPartition(
+            "flights", topicId, 0, 0, 0, Payload.of(batches.flip()));
+    node.caller().call(new ImportRecordsRequest(List.of(partition)), ImportRecordsResponse.class);
+
+    commit("flights", 0, 0);
+
+    assertThat(lag().highWatermark()).isEqualTo(2_000_000_000 + recordsAfter);
+    assertThat(lag().records()).isEqualTo(recordsAfter);
   }
 
   @Test

@@ -6,6 +6,7 @@ import barnabas.record.BatchHeader;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
 import barnabas.replica.Partition;
+import barnabas.replica.model.ReadAnswer;
 import barnabas.replica.model.ReadRequest;
 import barnabas.wire.Payload;
 import barnabas.world.Outcome;
@@ -15,8 +16,8 @@ import java.util.function.Consumer;
 
 /// The oldest retained record that a group has not read, as far as it is known. Immutable.
 ///
-/// Consumers commit the offset after the last record that they received. Markers and aborted
-/// records may follow it, and these do not count as lag.
+/// Consumers commit the offset after the last record that they received. Markers, aborted records
+/// and unused offsets may follow it, and these do not count as lag.
 ///
 /// @param offset no earlier record is unread
 /// @param timestampMs its batch's timestamp; -1 if there is none or it is unknown
@@ -52,28 +53,32 @@ public record OldestUnread(long offset, long timestampMs, boolean settled) {
                   records,
                   RecordBatch.HEADER_BYTES,
                   Outcome.of(
-                      bytes ->
-                          found.accept(
-                              counts(bytes, answer.aborted())
-                                  ? new OldestUnread(
-                                      offset, RecordBatch.firstTimestamp(bytes), stable)
-                                  : at(answer.recordsEnd())),
+                      bytes -> found.accept(of(offset, stable, bytes, answer)),
                       _ -> found.accept(at(offset))));
         });
   }
 
-  private static boolean counts(ByteBuffer head, List<AbortedTransaction> aborted) {
-    if (!RecordBatch.isTransactional(head)
-        || RecordBatches.declaredSize(head, head.position()) < 0) {
-      return true;
+  /// A read passes empty batches, so the batch may begin after the offset.
+  private static OldestUnread of(long offset, boolean stable, ByteBuffer head, ReadAnswer answer) {
+    if (RecordBatches.declaredSize(head, head.position()) < 0) {
+      return new OldestUnread(offset, RecordBatch.firstTimestamp(head), stable);
     }
     BatchHeader batch = BatchHeader.headerAt(head, head.position());
+
+    return counts(batch, answer.aborted())
+        ? new OldestUnread(
+            Math.max(offset, batch.baseOffset()), RecordBatch.firstTimestamp(head), stable)
+        : at(answer.recordsEnd());
+  }
+
+  private static boolean counts(BatchHeader batch, List<AbortedTransaction> aborted) {
     return !batch.isControl()
         && batch.recordCount() > 0
         && aborted.stream()
             .noneMatch(
                 each ->
-                    each.producerId() == batch.producerId()
+                    batch.isTransactional()
+                        && each.producerId() == batch.producerId()
                         && each.firstOffset() <= batch.baseOffset()
                         && batch.baseOffset() < each.lastOffset());
   }
