@@ -22,7 +22,11 @@ record FollowedServices(Endpoint source, Endpoint standby) {
   private static final String PLUGINS = "connect.plugins";
   private static final String SQL_NODE = "sql.node";
   private static final String REPLICATES_CHECKPOINTS = "sql.checkpoint.replication.enable";
-  private static final String OF_CONNECT = "barnabas-connect-";
+
+  /// The group of Connect's workers, which reads no topic.
+  static final String CONNECT_GROUP = "barnabas-connect";
+
+  private static final String OF_CONNECT = CONNECT_GROUP + "-";
 
   /// @throws ToolFailure if a service could not resume from the copy
   void check(TopicSelection selection) {

@@ -75,7 +75,9 @@ public record Switchover(Site primary, Site standby, String standbyAddress, Kept
   /// The groups with members at the primary. Their commits after the switch would be lost.
   public List<String> runningGroups() {
     return GroupOffsets.runningIn(primary.endpoint()).stream()
-        .filter(each -> !InternalTopic.isOfService(each))
+        .filter(
+            each ->
+                !InternalTopic.isOfService(each) && !each.equals(FollowedServices.CONNECT_GROUP))
         .toList();
   }
 
