@@ -33,6 +33,10 @@ final class PartitionScan {
   private long positionMs;
 
   private long windowOffsets;
+
+  /// The start of the last window that was too large. The offsets after it are bisected.
+  private long tooEarlyOffset = Long.MAX_VALUE;
+
   private int fetchBytes = FIRST_FETCH_BYTES;
   private long scannedBytes;
   private boolean moved;
@@ -136,6 +140,9 @@ final class PartitionScan {
   }
 
   private void advanceBackward(RecordFilter filter) {
+    if (position > tooEarlyOffset) {
+      windowOffsets = Math.min(windowOffsets, Math.ceilDiv(position - tooEarlyOffset, 2));
+    }
     long first = Math.max(start, position - windowOffsets);
     long bytesBefore = scannedBytes;
     long firstMs = -1;
@@ -143,6 +150,7 @@ final class PartitionScan {
       if (scannedBytes - bytesBefore > 2L * WINDOW_BYTES) {
         // The window has grown over a gap or over small records, and is tried again smaller.
         hits.clear();
+        tooEarlyOffset = first;
         windowOffsets = Math.max(1, (position - first) / 8);
         return;
       }

@@ -13,14 +13,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Finds the offset at which the last N records of each partition start. Markers, aborted records
-/// and compaction leave gaps in the offsets, so it reads backwards in growing steps and counts.
-/// Owned by the tool's loop.
+/// and compaction leave gaps in the offsets, so it reads backwards in growing steps and counts. A
+/// step that has grown far beyond a wide gap is given up, and the rest is bisected. Owned by the
+/// tool's loop.
 final class LastRecords implements ConsumerListener {
 
   private static final long POLL_MS = 5;
 
   /// Extra offsets read in the first step, which usually avoids a second.
   private static final long SPARE_OFFSETS = 64;
+
+  /// A step is too long if it has four times the wanted records, and this many more.
+  private static final long SPARE_RECORDS = 10_000;
 
   private final ToolLoop loop;
   private final Consumer consumer;
@@ -102,6 +106,13 @@ final class LastRecords implements ConsumerListener {
 
   private void goOn(TopicPartition partition, Search search) {
     if (consumer.position(partition) < search.to) {
+      if (search.count - search.countAfter > 4 * wanted + SPARE_RECORDS) {
+        search.first = search.from + 1;
+        search.from = search.to;
+        search.count = search.countAfter;
+        search.bisects = true;
+        stepBack(partition, search, Long.MAX_VALUE);
+      }
       return;
     }
     if (search.count >= wanted || search.from == search.first) {
@@ -114,7 +125,9 @@ final class LastRecords implements ConsumerListener {
 
   private void stepBack(TopicPartition partition, Search search, long offsets) {
     search.to = search.from;
-    search.from = Math.max(search.first, search.to - offsets);
+    search.countAfter = search.count;
+    search.from -=
+        Math.min(offsets, Math.ceilDiv(search.to - search.first, search.bisects ? 2 : 1));
     consumer.seek(partition, search.from);
     consumer.resume(partition);
   }
@@ -124,10 +137,16 @@ final class LastRecords implements ConsumerListener {
 
   /// The offset range being read, and the number of records found from its start onwards.
   private static final class Search {
-    final long first;
+    long first;
     long from;
     long to;
     long count;
+
+    /// The part of the count from [#to] on.
+    long countAfter;
+
+    /// Whether there are enough records from [#first] on.
+    boolean bisects;
 
     Search(long first, long end) {
       this.first = first;
