@@ -23,6 +23,8 @@ from rig import percentile, say
 
 ROUND_TRIP_MS = 80
 PARTITIONS, MANY_PARTITIONS = 12, 1000
+# A promotion leaves the offsets up to this one unused.
+GAP_END = 2_000_000_000
 STAGING = "_barnabas_standby"
 KINDS = "plain", "transactional"
 # Besides the names and the single node: MirrorMaker's defaults would limit it to 64 KiB in a round trip, send small
@@ -230,7 +232,9 @@ class Bench:
         kill(*west.processes)
         figures["promotion, s"] = seconds_of(lambda: east.tool("standby", "promote", "--execute"))
         write(self.target, "many", MANY_PARTITIONS)
-        assert set(end_offsets(self.target, "many", MANY_PARTITIONS)) == {3}, "the new primary lacks records"
+        assert set(end_offsets(self.target, "many", MANY_PARTITIONS)) == {GAP_END + 1}, "a partition lacks its record"
+        stored = east.run("kcat", "-C", "-q", "-e", "-b", east.address, "-t", "many", "-f", "%o\\n").split()
+        assert len(stored) == 3 * MANY_PARTITIONS, "the new primary lacks records"
         return figures
 
 

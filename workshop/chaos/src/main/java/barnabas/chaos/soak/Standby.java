@@ -78,17 +78,25 @@ final class Standby {
   /// exactly at its offsets.
   void promote() throws Exception {
     run("promote", "--force", "--execute");
+    Map<Integer, Long> inputEnds;
+    try (var consumer = consumer()) {
+      inputEnds = endsOfLanes(consumer, Source.NUMBERS);
+    }
     for (String group : EXACTLY_ONCE) {
       try (var consumer = consumer("group.id=" + group)) {
         Map<Integer, Long> ends = endsOfLanes(consumer, group);
         for (int lane = 0; lane < Source.LANES; lane++) {
           var input = new TopicPartition(Source.NUMBERS, lane);
+          long offset =
+              consumer.committed(Set.of(input)).get(input) instanceof OffsetAndMetadata found
+                  ? found.offset()
+                  : -1L;
+          // A group that has read everything is moved past the offsets that the promotion skips.
+          boolean isAtEnd = offset == consumer.endOffsets(Set.of(input)).get(input);
           Sequence.requireEqual(
               "after the promotion, the offset of %s in %s".formatted(group, input),
               ends.getOrDefault(lane, 0L),
-              consumer.committed(Set.of(input)).get(input) instanceof OffsetAndMetadata found
-                  ? found.offset()
-                  : -1L);
+              isAtEnd ? inputEnds.getOrDefault(lane, 0L) : offset);
         }
       }
     }
