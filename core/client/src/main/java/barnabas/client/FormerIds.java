@@ -122,7 +122,7 @@ public record FormerIds(Map<String, List<Long>> ends, Map<String, List<Long>> ep
     return ends.keySet().stream().mapToLong(id -> numberOf(ends, id, partition)).max().orElse(0);
   }
 
-  /// Whether offsets without records are those that a promotion has left unused, and so no loss.
+  /// Whether offsets without records are those that promotions have left unused, and so no loss.
   /// Compaction is unlikely to remove exactly the range from a copy's end to such a round number.
   ///
   /// @param until the offset after them
@@ -133,7 +133,10 @@ public record FormerIds(Map<String, List<Long>> ends, Map<String, List<Long>> ep
             .filter(end -> end < until)
             .max()
             .stream()
-            .anyMatch(end -> end <= from && until - end > UNUSED_OFFSETS_MIN);
+            .anyMatch(
+                end ->
+                    until - end > UNUSED_OFFSETS_MIN
+                        && (end <= from || areUnused(partition, from, end)));
   }
 
   /// The leader epoch of a partition's last batch in the backup of the topic with that id; -1 if
