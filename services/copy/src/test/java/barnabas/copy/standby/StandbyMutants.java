@@ -14,14 +14,11 @@ class StandbyMutants {
   /// @param firstSeed one that has revealed the mutant; later ones are tried if it no longer does
   @ParameterizedTest
   @CsvSource({
-    "coordinator.transaction.DecisionPause, holds, pointsAreStatesOfTheSource, 2",
+    "coordinator.transaction.DecisionPause, holds, pointsAreStatesOfTheSource, 5",
     "coordinator.transaction.DecisionPause, addMissingMarkers, pointsAreStatesOfTheSource, 0",
-    "copy.standby.FollowedLogs, needsPoint, promotesAStateOfTheSource, 0",
-    "copy.log.Append, hasGap, promotesAStateOfTheSource, 2",
-    "copy.state.GroupReplay, end, promotesAStateOfTheSource, 0",
-    "copy.standby.LastPoint, isNextOfProducer, promotesAStateOfTheSource, 0",
-    "copy.state.GroupUpdates, send, promotesAStateOfTheSource, 0",
-    "copy.log.OpenTransactions$Open, commits, promotesAStateOfTheSource, 0",
+    "copy.standby.FollowedLogs, needsPoint, promotesAStateOfTheSource, 2",
+    "copy.state.GroupReplay, end, promotesAStateOfTheSource, 7",
+    "copy.log.OpenTransactions$Open, commits, promotesAStateOfTheSource, 7",
     "copy.log.OpenTransactions, addMarkers, promotesAStateOfTheSource, 0",
     "copy.standby.Closing, endTransactions, survivesFailOverRejoinAndSwitch, 0"
   })
@@ -31,7 +28,7 @@ class StandbyMutants {
   }
 
   @ParameterizedTest
-  @CsvSource({"copy.backup.PartitionBackup, addMarkers, 0"})
+  @CsvSource({"copy.backup.PartitionBackup, addMarkers, 2"})
   void theModelOfBackupsRevealsAMissingSafeguard(String type, String method, long firstSeed)
       throws Exception {
     assertRevealed(
@@ -42,6 +39,9 @@ class StandbyMutants {
   @CsvSource({
     "copy.standby.Copier, requireSameHistory, aRollbackThatLosesOnlyASettingStopsThePoints",
     "copy.standby.Copier, hasChange, noRecordArrivesBeforeASettingOrASchemaThatCameBeforeIt",
+    "copy.standby.Promotion, applyPoint, noRecordArrivesBeforeASettingOrASchemaThatCameBeforeIt",
+    "copy.log.Append, hasGap, noPointLacksARecordThatCompactionRemovesDuringItsRound",
+    "copy.standby.LastPoint, isNextOfProducer, aCommitOfThePointDoesNotCommitItsProducersNextTransaction",
     "copy.standby.Copier, backlog, aLargeBacklogIsNotStagedAndItsDeletionsStillWaitForThePoint",
     "copy.log.PartitionFollower, needsProof, aRollbackThatCompactionHasHiddenStopsThePointsAndFailsTheDrill",
     "copy.log.PartitionFollower, notePurged, aTombstoneThatIsPurgedBeforeItIsCopiedStopsThePoints",

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.client.ConfigAdmin.Resource;
 import barnabas.client.TopicPartition;
+import barnabas.metadata.schema.StagedPoint;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimWorld;
+import barnabas.wire.Uuid;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -188,6 +190,48 @@ class StandbyOperationsTest {
     }
 
     assertThat(pair.follow()).isFalse();
+  }
+
+  @Test
+  void noPointLacksARecordThatCompactionRemovesDuringItsRound() {
+    start(1, 1);
+    for (int calls = 0; calls < 4; calls++) {
+      List<String> key = List.of("key" + calls);
+      pair.change(east -> east.write(TABLE, key, false));
+      pair.change(east -> east.write(TABLE, List.of("kept" + key), false));
+      int[] callsLeft = {calls};
+      pair.betweenCalls =
+          () -> {
+            if (callsLeft[0]-- == 0) {
+              for (int i = 0; i < 3; i++) {
+                pair.change(east -> east.write(TABLE, key, false));
+                world.runFor(1_500);
+              }
+            }
+          };
+
+      assertThat(pair.follow()).isTrue();
+    }
+  }
+
+  @Test
+  void aCommitOfThePointDoesNotCommitItsProducersNextTransaction() {
+    start(1, 1);
+    OperatedCluster cluster = pair.primary;
+    cluster.begin("job", 2, List.of(ORDERS), "key");
+    Uuid topicId = cluster.nodes.image().topic(ORDERS.topic()).id();
+    long producerId = cluster.begun.getFirst().getValue().producerId();
+    var point =
+        StagedPoint.DEFAULT
+            .withTopics(List.of(new StagedPoint.CoveredTopic(topicId, List.of(0L), List.of(0))))
+            .withCommits(List.of(new StagedPoint.DecidedCommit(topicId, 0, producerId, 1)));
+    Site site = new SimulatedCommand(world.node("promotion"), System.err).site(cluster.nodes, "");
+
+    var open =
+        LastPoint.openTransactions(
+            new LastPoint.Damaged(point), site.endpoint(), site.topics(), Map.of(ORDERS, 1L));
+
+    assertThat(open.firstAborted(ORDERS)).hasValue(0);
   }
 
   @Test
