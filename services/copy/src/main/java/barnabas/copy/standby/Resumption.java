@@ -31,6 +31,9 @@ record Resumption(Claim claim, Points source) {
       last = LastPoint.of(claim.endpoint(), staging, () -> topics);
     }
     if (last == null) {
+      if (staging.nextOffset() == 0) {
+        staging.list(staging.copiedGroups(null));
+      }
       return new Result(staging, null, PointReplay.Result.NONE);
     } else if (!(last instanceof LastPoint.Readable read)) {
       requireReplaceable(last, staging, topics);

@@ -135,9 +135,15 @@ public final class Staging {
   static Staging restart(Claim claim, Collection<String> groups) {
     delete(claim);
     Staging staging = open(claim);
-    groups.forEach(id -> staging.add(StagedGroup.DEFAULT.withGroupId(id).withReplaces(true)));
-    staging.flush();
+    staging.list(groups);
     return staging;
+  }
+
+  /// Begins an empty topic with the groups for [#copiedGroups]. An entry without a group ends them.
+  void list(Collection<String> groups) {
+    groups.forEach(id -> add(StagedGroup.DEFAULT.withGroupId(id).withReplaces(true)));
+    add(StagedGroup.DEFAULT);
+    flush();
   }
 
   /// The cluster's groups whose offsets are not its own.
@@ -150,10 +156,14 @@ public final class Staging {
           startOffset(),
           endOffset,
           (_, entry) -> {
-            if (entry instanceof StagedGroup group && !group.groupId().isEmpty()) {
+            if (entry instanceof StagedGroup group) {
               ids.add(group.groupId());
             }
           });
+      // A crash in [#restart] has lost the list.
+      if (!ids.remove("")) {
+        GroupOffsets.groupsOf(cluster).forEach(each -> ids.add(each.groupId()));
+      }
     } else {
       Set<Long> hashes = new HashSet<>(last.groups());
       GroupOffsets.groupsOf(cluster).stream()
