@@ -11,6 +11,7 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -115,9 +116,14 @@ public final class BatchStream {
     return sawGap;
   }
 
+  /// Whether the same record was just passed, since it is aborted here.
+  public boolean hides(Record record) {
+    return Objects.equals(hidden.get(record.offset()), record.hashCode());
+  }
+
   /// Whether a marker, or an aborted record other than this one, was just passed at its offset.
   public boolean hidesAnother(Record record) {
-    return hidden.getOrDefault(record.offset(), record.hashCode()) != record.hashCode();
+    return hidden.containsKey(record.offset()) && !hides(record);
   }
 
   public void skipRecord() {

@@ -27,6 +27,11 @@ public final class RecordComparison {
   private final Map<Long, Long> onlyAtSource = new HashMap<>();
 
   private final Map<Long, Long> onlyHere = new HashMap<>();
+
+  /// The first record that only one side has aborted; null if there is none. Its transaction's
+  /// marker differs, so the records before that marker are still common ones.
+  private @Nullable String otherOutcome;
+
   private long commonEnd;
   private long recordCount;
 
@@ -69,8 +74,8 @@ public final class RecordComparison {
   }
 
   private Comparison result(@Nullable String difference, long end) {
-    if (difference != null) {
-      return Comparison.different(commonEnd, difference);
+    if ((otherOutcome == null ? difference : otherOutcome) instanceof String reason) {
+      return Comparison.different(commonEnd, reason);
     }
     forgetReplaced(source, end, onlyHere);
     forgetReplaced(copy, end, onlyAtSource);
@@ -92,6 +97,7 @@ public final class RecordComparison {
   private @Nullable String firstDifference(long from, long end) {
     onlyAtSource.clear();
     onlyHere.clear();
+    otherOutcome = null;
     commonEnd = from;
     // Compaction removes aborted records without replacing them.
     long stable = Math.clamp(Math.min(source.stableOffset(), copy.stableOffset()), from, end);
@@ -117,12 +123,12 @@ public final class RecordComparison {
       long leftOffset = left == null ? Long.MAX_VALUE : left.offset();
       long rightOffset = right == null ? Long.MAX_VALUE : right.offset();
       if (left != null && leftOffset < rightOffset) {
-        if (!noteUnmatched(left, here, onlyAtSource)) {
+        if (!noteUnmatched(left, here, onlyAtSource) && !noteAborted(left, here)) {
           return "offset " + leftOffset + " is missing here";
         }
         there.skipRecord();
       } else if (right != null && rightOffset < leftOffset) {
-        if (!noteUnmatched(right, there, onlyHere)) {
+        if (!noteUnmatched(right, there, onlyHere) && !noteAborted(right, there)) {
           return "offset " + rightOffset + " is missing at the source";
         }
         here.skipRecord();
@@ -174,6 +180,14 @@ public final class RecordComparison {
       unmatched.put(hash(key), record.offset());
     }
     return true;
+  }
+
+  /// @return false unless the other side has the record in an aborted transaction
+  private boolean noteAborted(Record record, BatchStream other) {
+    if (otherOutcome == null && other.hides(record)) {
+      otherOutcome = "only one side has aborted offset " + record.offset();
+    }
+    return other.hides(record);
   }
 
   /// The later records of a side may have replaced those that it lacks.
