@@ -21,9 +21,9 @@ class BackupMutants {
   @ParameterizedTest
   @CsvSource({
     "copy.backup.PartitionBackup, refuseIfDiverged, IncrementalBackupTest, otherRecordsAtTheStoredOffsetsAreRefused,",
-    "copy.backup.PartitionBackup, isOutdated, IncrementalBackupTest, recordsWhoseDeletionWasUndoneAreReadAgain,",
+    "copy.backup.PartitionBackup, isOutdated, IncrementalBackupTest, aTopicThatIsNoLongerCompactedDoesNotGetPurgedValuesBack,",
     "copy.log.PartitionFollower, notePurged, IncrementalBackupTest, aKeyWhoseTombstoneWasPurgedStaysDeleted, compact",
-    "copy.backup.Manifest$StoredPartition, isUnverified, IncrementalBackupTest, theFirstBackupAfterOneOfRelease03ReadsAllRecordsAgain,",
+    "copy.backup.Manifest$StoredPartition, isUnverified, IncrementalBackupTest, theFirstBackupAfterOneOfRelease03ReadsAllRecordsAgain, none",
     "copy.backup.Succession, isForeign, IncrementalBackupTest, aRollbackIsFoundIfTheLogEndsInTheSameBatch,",
     "copy.backup.Succession, isForeign, BackupOwnerTest, aCloneWithMoreRecordsAddsNothingToTheOriginalsBackups,",
     "copy.backup.Succession$Start, history, BackupOwnerTest, theBackupsOfACopyDoNotPruneThoseOfTheOriginal,",

@@ -176,8 +176,9 @@ class IncrementalBackupTest extends BackupFixture {
     assertRestored("kept:1", "last:1");
   }
 
-  @Test
-  void theFirstBackupAfterOneOfRelease03ReadsAllRecordsAgain() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"pointMark", "none"})
+  void theFirstBackupAfterOneOfRelease03ReadsAllRecordsAgain(String missingField) throws Exception {
     source.produce("t", "a:1");
     String id = backup("").done().getFirst().split("[ :]", -1)[1];
     Path file = place().resolve("backups/" + id);
@@ -188,12 +189,14 @@ class IncrementalBackupTest extends BackupFixture {
         .forEach(
             partition ->
                 ((ObjectNode) partition).remove(List.of("lastCrc", "purgedOffset", "epochStarts")));
-    ((ObjectNode) manifest).remove("pointMark");
+    ((ObjectNode) manifest).remove(missingField);
     json.writeValue(new GZIPOutputStream(Files.newOutputStream(file)), manifest);
 
     CommandResult next = backup("");
 
-    assertThat(next.err()).contains("read again, since release 0.3");
+    if (missingField.equals("pointMark")) {
+      assertThat(next.err()).contains("read again, since release 0.3");
+    }
     assertThat(next.done().getFirst()).doesNotContain("of which 0 B");
     assertRestored("a:1");
   }

@@ -45,6 +45,9 @@ final class OperatedPair {
   /// Whether compaction may remove tombstones before they are copied.
   boolean purgesTombstones;
 
+  /// The number of killed commands, without the copiers.
+  int crashes;
+
   private final SimWorld world;
   private final PrintStream log;
   private final List<ClusterState> history = new ArrayList<>();
@@ -472,6 +475,7 @@ final class OperatedPair {
       try {
         return task.apply(command);
       } catch (SimulatedCommand.Crash _) {
+        crashes++;
         standby.say("the command crashes");
       } catch (ToolFailure failure) {
         standby.say("the command fails: " + failure);

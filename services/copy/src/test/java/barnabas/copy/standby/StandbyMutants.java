@@ -42,6 +42,7 @@ class StandbyMutants {
     "copy.standby.Promotion, applyPoint, noRecordArrivesBeforeASettingOrASchemaThatCameBeforeIt",
     "copy.log.Append, hasGap, noPointLacksARecordThatCompactionRemovesDuringItsRound",
     "copy.standby.LastPoint, isNextOfProducer, aCommitOfThePointDoesNotCommitItsProducersNextTransaction",
+    "copy.log.RecordComparison, noteAborted, theRecordsAfterATransactionWithAnotherOutcomeAreNotSavedIfBothHaveThem",
     "copy.standby.Copier, backlog, aLargeBacklogIsNotStagedAndItsDeletionsStillWaitForThePoint",
     "copy.log.PartitionFollower, needsProof, aRollbackThatCompactionHasHiddenStopsThePointsAndFailsTheDrill",
     "copy.log.PartitionFollower, notePurged, aTombstoneThatIsPurgedBeforeItIsCopiedStopsThePoints",

@@ -11,14 +11,17 @@ import barnabas.sim.ports.SimWorld;
 import barnabas.wire.Uuid;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Sequences of [OperatorModel] that each need one safeguard. Besides the assertions here,
 /// [OperatedPair] compares the whole state after each point and promotion.
+@Tag("slow")
 class StandbyOperationsTest {
   private static final TopicPartition ORDERS = new TopicPartition("shop.orders", 0);
   private static final TopicPartition TABLE = new TopicPartition("table", 0);
@@ -91,6 +94,24 @@ class StandbyOperationsTest {
     assertThat(pair.primaryState().groups()).isEmpty();
     assertThat(pair.primaryState().transactionalIds()).isEmpty();
     assertThat(pair.primaryState().logs().get(TABLE).entries()).isEmpty();
+  }
+
+  @Test
+  void noGroupOfTheOldPrimaryIsLeftWhereverItsRejoinCrashes() {
+    for (int calls = 1; pair == null || pair.crashes > 0; calls++) {
+      pair = new OperatedPair(new SimWorld(1), 1, 1, silence());
+      pair.change(east -> east.createTopic(ORDERS.topic(), 1, 1, Map.of()));
+      pair.follow();
+      pair.promote();
+      pair.standby.commitOffset("late", ORDERS, 0);
+      var crashes = new ArrayDeque<>(List.of((long) calls));
+      pair.callsUntilCrash = () -> crashes.isEmpty() ? Long.MAX_VALUE : crashes.remove();
+
+      pair.rejoin();
+      pair.follow();
+
+      assertThat(pair.standby.state().groups()).isEmpty();
+    }
   }
 
   @Test
@@ -173,6 +194,23 @@ class StandbyOperationsTest {
     pair.rejoin();
 
     assertThat(pair.follow()).isTrue();
+  }
+
+  @Test
+  void theRecordsAfterATransactionWithAnotherOutcomeAreNotSavedIfBothHaveThem() {
+    start(1, 1);
+    pair.change(east -> east.begin("job", 2, List.of(ORDERS), "key"));
+    write(ORDERS, 2);
+    pair.takeSnapshot(pair.primary);
+    pair.change(east -> east.end(true));
+    pair.follow();
+    pair.rollBack(pair.primary);
+    List<String> unsent = write(ORDERS, 1);
+    pair.change(east -> east.begin("job", 2, List.of(TABLE), "key"));
+
+    pair.promote();
+
+    assertThat(pair.rejoin()).containsExactlyElementsOf(unsent);
   }
 
   @Test
