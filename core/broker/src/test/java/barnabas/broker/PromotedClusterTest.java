@@ -302,6 +302,13 @@ class PromotedClusterTest {
                 .withMemberId("m")
                 .withMemberEpoch(3)),
         error(caller, new ShareGroupHeartbeatRequest("g", "m", 3, null, null)),
+        // Kafka Streams leaves its group when its producer has been refused.
+        error(
+            caller,
+            StreamsGroupHeartbeatRequest.DEFAULT
+                .withGroupId("g")
+                .withMemberId("m")
+                .withMemberEpoch(-1)),
         error(
             caller,
             StreamsGroupHeartbeatRequest.DEFAULT

@@ -39,9 +39,9 @@ public record CoordinatorContext(
   /// The error for a request whose group is missing, or of another type. A member of a standby's
   /// source must join again, since only its offsets were copied. GROUP_ID_NOT_FOUND would end it.
   ///
-  /// @param epoch the member's; 0 or less unless it takes itself for a member
+  /// @param epoch the member's; 0 if it joins, and negative if it leaves
   public ErrorCode groupNotFound(int epoch) {
-    return epoch > 0 && topics.hasBeenStandby()
+    return epoch != 0 && topics.hasBeenStandby()
         ? ErrorCode.UNKNOWN_MEMBER_ID
         : ErrorCode.GROUP_ID_NOT_FOUND;
   }
