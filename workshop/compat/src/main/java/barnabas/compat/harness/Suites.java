@@ -417,7 +417,7 @@ public final class Suites {
   }
 
   /// The class path of this module and the harness.
-  static String classes() {
+  public static String classes() {
     return location(Suites.class) + ":" + location(Program.class);
   }
 
