@@ -6,7 +6,6 @@ import barnabas.record.RecordBatch;
 import barnabas.wire.AdoptTopicRequest;
 import barnabas.wire.AdoptTopicResponse;
 import barnabas.wire.CreateTopicsRequest;
-import barnabas.wire.CreateTopicsRequest.CreatableTopicConfig;
 import barnabas.wire.CreateTopicsResponse;
 import barnabas.wire.CreateTopicsResponse.CreatableTopicResult;
 import barnabas.wire.ErrorCode;
@@ -132,29 +131,6 @@ public record CopyAdmin(Admin admin) {
                 each.errorCode() == ErrorCode.TOPIC_ALREADY_EXISTS.code() ? 0 : each.errorCode(),
             each ->
                 each.name() + ": " + Objects.requireNonNullElse(each.errorMessage(), "refused")),
-        outcome);
-  }
-
-  /// Fails as the creation of a topic with these configs would, and creates nothing.
-  public void validateTopic(
-      String name, SortedMap<String, String> configs, Reply<CreatableTopicResult> outcome) {
-    var topic =
-        CreateTopicsRequest.CreatableTopic.DEFAULT
-            .withName(name)
-            .withNumPartitions(1)
-            .withReplicationFactor((short) 1)
-            .withConfigs(
-                configs.entrySet().stream()
-                    .map(each -> new CreatableTopicConfig(each.getKey(), each.getValue()))
-                    .toList());
-    admin.anywhere(
-        admin.call(
-            CreateTopicsRequest.DEFAULT.withValidateOnly(true).withTopics(List.of(topic)),
-            CreateTopicsResponse.class),
-        new Admin.Part<>(
-            CreateTopicsResponse::topics,
-            CreatableTopicResult::errorCode,
-            CreatableTopicResult::errorMessage),
         outcome);
   }
 

@@ -117,8 +117,7 @@ public final class BackupCommand implements Callable<Integer> {
     List<String> secrets = new ArrayList<>();
     try (Endpoint cluster =
         Endpoints.patient(connecting, new TerminalReport(terminal, "backup")::note)) {
-      List<UserAdmin.Credential> users =
-          cluster.ask((one, reply) -> new UserAdmin(one).list(reply));
+      List<UserAdmin.Credential> users = cluster.users();
       if (!users.isEmpty()) {
         secrets.add("the hashes of users' passwords");
       }
@@ -139,7 +138,7 @@ public final class BackupCommand implements Callable<Integer> {
       Topology all = admin.ask((one, reply) -> one.describe(null, reply));
       selection.value().requireFound(all.topics().keySet(), "the cluster");
       all.topics().values().stream()
-          .filter(topic -> !topic.internal() && selection.value().has(topic.name()))
+          .filter(topic -> !topic.internal() && BackupRun.selects(selection.value(), topic.name()))
           .forEach(
               topic -> terminal.result("copied " + topic.name(), Map.of("topic", topic.name())));
     }

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
 import barnabas.client.UserAdmin;
 import barnabas.copy.cluster.Names;
@@ -61,14 +60,14 @@ record DryRun(ImportContext context, ImportPlan plan, Terminal terminal) {
 
   /// Kafka does not tell SCRAM credentials to any client.
   static void noteUsers(ImportContext context) {
-    List<ErrorCode> unknown =
-        List.of(ErrorCode.UNSUPPORTED_VERSION, ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
     List<UserAdmin.Credential> credentials =
         context
             .source()
             .ask(
-                BlockingAdmin.<Admin, List<UserAdmin.Credential>>unless(
-                    unknown, List.of(), (one, reply) -> new UserAdmin(one).list(reply)));
+                BlockingAdmin.unless(
+                    List.of(ErrorCode.UNSUPPORTED_VERSION, ErrorCode.CLUSTER_AUTHORIZATION_FAILED),
+                    List.of(),
+                    (one, reply) -> new UserAdmin(one).list(reply)));
     List<String> users = credentials.stream().map(UserAdmin.Credential::user).distinct().toList();
     if (!users.isEmpty()) {
       context

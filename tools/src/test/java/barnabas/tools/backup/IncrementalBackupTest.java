@@ -185,10 +185,9 @@ class IncrementalBackupTest extends BackupFixture {
     var json = new ObjectMapper();
     JsonNode manifest = json.readTree(new GZIPInputStream(Files.newInputStream(file)));
     manifest
-        .findParents("lastCrc")
+        .findParents("lastEpoch")
         .forEach(
-            partition ->
-                ((ObjectNode) partition).remove(List.of("lastCrc", "purgedOffset", "epochStarts")));
+            partition -> ((ObjectNode) partition).remove(List.of("purgedOffset", "epochStarts")));
     ((ObjectNode) manifest).remove(missingField);
     json.writeValue(new GZIPOutputStream(Files.newOutputStream(file)), manifest);
 

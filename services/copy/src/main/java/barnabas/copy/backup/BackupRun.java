@@ -10,12 +10,12 @@ import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Interruption;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.cluster.TopicSelection;
+import barnabas.copy.cluster.Visibility;
 import barnabas.copy.cluster.WorkQueue;
 import barnabas.copy.log.Comparison;
 import barnabas.copy.log.Histories;
@@ -26,13 +26,12 @@ import barnabas.copy.log.RecordComparison;
 import barnabas.copy.state.GroupReplay;
 import barnabas.copy.state.Point;
 import barnabas.copy.state.Points;
-import barnabas.copy.state.SchemaCopy;
+import barnabas.copy.state.SchemaTopic;
 import barnabas.copy.state.Settings;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.PartitionId;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.schema.ScramCredentialSet;
-import barnabas.wire.DescribeConfigsResponse;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.PrepareBackupResponse;
 import barnabas.wire.TakeStandbyPointResponse.PointPartition;
@@ -104,8 +103,7 @@ public final class BackupRun {
     // A node may have been started on older files while its records were read.
     requireSameHistory(points.peek(mark));
     if (!manifest.isWithin(repository.packs())) {
-      throw new CopyFailure(
-          Cause.DAMAGED_BASE, "files of earlier backups are missing or cut short");
+      throw Cause.DAMAGED_BASE.failure("files of earlier backups are missing or cut short");
     }
     succession.requireNoRival();
     repository.put(manifest, report::note);
@@ -126,26 +124,26 @@ public final class BackupRun {
     return manifest;
   }
 
+  /// Whether a backup has a topic, apart from the schemas of the selected ones.
+  public static boolean selects(TopicSelection selection, String topic) {
+    return InternalTopic.named(topic) == null
+        ? selection.has(topic) && !SqlTopics.isLeftOut(topic)
+        : topic.equals(GroupReplay.TOPIC);
+  }
+
   private Predicate<String> wantedTopics() {
     Topology topology = cluster.describe();
-    Predicate<String> selected =
-        name ->
-            InternalTopic.named(name) == null
-                ? selection.has(name) && !SqlTopics.isLeftOut(name)
-                : name.equals(GroupReplay.TOPIC);
-    cluster.requireVisible("this user", selected);
+    Predicate<String> selected = name -> selects(selection, name);
+    new Visibility(cluster).require("this user", selected);
     selection.requireFound(topology.topics().keySet(), "the cluster");
-    DescribeConfigsResponse.DescribeConfigsResult configs =
-        cluster.ask(
-            (one, reply) -> one.configs().describe(ConfigAdmin.Resource.allBrokers(), reply));
-    configs.configs().stream()
+    cluster.describe(ConfigAdmin.Resource.allBrokers()).stream()
         .filter(each -> each.value() == null)
         .forEach(each -> report.note("not copied: the secret config " + each.name()));
     boolean addsSchemas =
         !selection.has(InternalTopic.SCHEMAS)
             && selection.needs(InternalTopic.SCHEMAS)
             && topology.topic(InternalTopic.SCHEMAS) != null
-            && SchemaCopy.isReadable(cluster, topology, report);
+            && new SchemaTopic(cluster, report).isReadable();
     return addsSchemas ? selected.or(InternalTopic.SCHEMAS::equals) : selected;
   }
 
@@ -269,29 +267,23 @@ public final class BackupRun {
       Map<TopicPartition, PartitionBackup> all,
       Predicate<PartitionFollower> wanted,
       Runnable tick) {
-    var queue =
-        new WorkQueue<>(
-            LogCopy.lanes(
-                cluster,
-                all.values().stream()
-                    .map(PartitionBackup::follower)
-                    .filter(wanted.and(PartitionFollower::wantsRecords))
-                    .toList()));
-    queue.run(
-        cluster.threads(),
-        () -> {
+    List<PartitionFollower> followers =
+        all.values().stream()
+            .map(PartitionBackup::follower)
+            .filter(wanted.and(PartitionFollower::wantsRecords))
+            .toList();
+    WorkQueue.forEach(
+        LogCopy.lanes(cluster, followers),
+        cluster,
+        (own, lane, stopped) -> {
           var packs = new PackWriter(repository, packPrefix);
-          try (Endpoint own = cluster.another()) {
-            while (queue.next() instanceof List<PartitionFollower> lane) {
-              new LogCopy(own, true)
-                  .run(
-                      lane,
-                      (follower, append) -> {
-                        requireNonNull(all.get(follower.partition)).append(append, packs);
-                        readBytes.add(append.bytes().remaining());
-                      },
-                      queue::isStopped);
-            }
+          LogCopy.Sink sink =
+              (follower, append) -> {
+                requireNonNull(all.get(follower.partition)).append(append, packs);
+                readBytes.add(append.bytes().remaining());
+              };
+          try {
+            new LogCopy(own, true).run(lane, sink, stopped);
           } catch (Interruption obstacle) {
             packs.flush();
             throw obstacle;
@@ -314,8 +306,7 @@ public final class BackupRun {
   private void pauseCompaction() {
     if (cluster.monotonicMs() >= renewalMs) {
       renewalMs = cluster.monotonicMs() + RENEWAL_MS;
-      Set<Integer> brokers =
-          cluster.<Topology>ask((one, reply) -> one.describe(List.of(), reply)).brokers().keySet();
+      Set<Integer> brokers = cluster.describe(List.of()).brokers().keySet();
       // It does not wait for the brokers, since one may be down.
       cluster.<Boolean>ask(
           (one, reply) -> {

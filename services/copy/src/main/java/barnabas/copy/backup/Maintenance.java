@@ -5,7 +5,6 @@ import barnabas.admin.text.Progress;
 import barnabas.admin.text.Sizes;
 import barnabas.admin.text.ToolFailure;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.WorkQueue;
 import barnabas.record.ImportedBatches;
@@ -35,9 +34,8 @@ public record Maintenance(Repository repository, Report report) {
     if (repository.unfinished() instanceof Manifest running
         && nowMs - running.timeMs() < RUNNING_MS_MAX
         && !repository.ids().contains(running.id())) {
-      throw new CopyFailure(
-          Cause.RUNNING_BACKUP,
-          "the backup %s may still be running, so nothing was deleted".formatted(running.id()));
+      throw Cause.RUNNING_BACKUP.failure(
+          "the backup %s may still be running, so nothing was deleted", running.id());
     }
   }
 
@@ -162,18 +160,16 @@ public record Maintenance(Repository repository, Report report) {
       if (acceptsDamage) {
         return null;
       }
-      throw new CopyFailure(
-          Cause.UNREADABLE_MANIFEST,
-          damaged.getMessage() + "; nothing was deleted, since its records are unknown");
+      throw Cause.UNREADABLE_MANIFEST.failure(
+          "%s; nothing was deleted, since its records are unknown", damaged.getMessage());
     }
   }
 
   private void requireWholeSuccessor(History history, String id) {
     if (!history.keepsWholeBackup) {
-      throw new CopyFailure(
-          Cause.NO_WHOLE_SUCCESSOR,
-          "files of all backups after %s that would stay are missing or cut short; nothing was deleted"
-              .formatted(id));
+      throw Cause.NO_WHOLE_SUCCESSOR.failure(
+          "files of all backups after %s that would stay are missing or cut short; nothing was deleted",
+          id);
     }
   }
 

@@ -54,9 +54,9 @@ public record Manifest(
   /// @param settledOffset the transactions with a marker before it count, whatever its timestamp
   /// @param ownMarkerCount its last piece has that many commit markers which the source had yet to
   ///   write
-  /// @param copiedMs the time of its last complete backup; only release 0.3 reads it
+
   /// @param fullBytes the size of the pieces when they were all read in one backup; 0 before
-  /// @param lastCrc the checksum of the last batch
+
   /// @param purgedOffset the log's, when the first piece was read
   /// @param epochStarts the first stored offset of each leader epoch; null if it [#isUnverified]
   public record StoredPartition(
@@ -65,15 +65,13 @@ public record Manifest(
       int lastEpoch,
       long settledOffset,
       int ownMarkerCount,
-      long copiedMs,
       long fullBytes,
-      int lastCrc,
       long purgedOffset,
       @Nullable NavigableMap<Integer, Long> epochStarts,
       List<Piece> pieces) {
 
     static final StoredPartition EMPTY =
-        new StoredPartition(0, 0, -1, 0, 0, 0, 0, 0, 0, Collections.emptyNavigableMap(), List.of());
+        new StoredPartition(0, 0, -1, 0, 0, 0, 0, Collections.emptyNavigableMap(), List.of());
 
     /// Whether the cluster may have other records at these offsets. Release 0.3 did not check that.
     boolean isUnverified() {

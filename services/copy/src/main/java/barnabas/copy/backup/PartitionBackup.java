@@ -2,7 +2,6 @@ package barnabas.copy.backup;
 
 import barnabas.admin.records.PartitionCursor;
 import barnabas.admin.text.ToolFailure;
-import barnabas.auth.Bytes;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.BatchStream;
@@ -10,6 +9,7 @@ import barnabas.copy.cluster.Cause;
 import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.log.Append;
+import barnabas.copy.log.Batches;
 import barnabas.copy.log.Comparison;
 import barnabas.copy.log.LogView;
 import barnabas.copy.log.OpenTransactions;
@@ -17,14 +17,12 @@ import barnabas.copy.log.PartitionFollower;
 import barnabas.record.ImportedBatches;
 import barnabas.record.MalformedBatchException;
 import barnabas.record.RecordBatch;
-import barnabas.record.RecordBatches;
 import barnabas.wire.FetchResponse;
 import barnabas.wire.Payload;
 import barnabas.wire.TakeStandbyPointResponse;
 import barnabas.wire.TakeStandbyPointResponse.PointPartition;
 import barnabas.wire.Uuid;
 import barnabas.world.Invariant;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +46,7 @@ final class PartitionBackup {
   private long startOffset;
   private long endOffset;
   private int lastEpoch;
-  private int lastCrc;
+
   private int ownMarkerCount;
   private long fullBytes;
   private long purgedOffset;
@@ -77,7 +75,7 @@ final class PartitionBackup {
     before.pieces().stream().filter(each -> each.endOffset() <= endOffset).forEach(pieces::add);
     epochStarts.putAll(Objects.requireNonNullElse(before.epochStarts(), Map.of()));
     lastEpoch = before.lastEpoch();
-    lastCrc = before.lastCrc();
+
     fullBytes = before.fullBytes();
     purgedOffset = before.purgedOffset();
     isOutdated = pieces.isEmpty() || !isVerified || isOutdated(topic, before, goal);
@@ -94,10 +92,9 @@ final class PartitionBackup {
 
   /// Otherwise this backup would become the newest, and pruning would delete the only copy.
   static CopyFailure lostRecords(TopicPartition partition) {
-    return new CopyFailure(
-        Cause.LOST_RECORDS,
-        partition
-            + " has lost records that the last backup has, as after an unclean election or a rollback");
+    return Cause.LOST_RECORDS.failure(
+        "%s has lost records that the last backup has, as after an unclean election or a rollback",
+        partition);
   }
 
   PartitionFollower follower() {
@@ -160,7 +157,6 @@ final class PartitionBackup {
       epochStarts.putIfAbsent(batch.partitionLeaderEpoch(), batch.baseOffset());
       endOffset = batch.nextOffset();
       lastEpoch = batch.partitionLeaderEpoch();
-      lastCrc = batch.crc();
     }
   }
 
@@ -179,18 +175,15 @@ final class PartitionBackup {
   }
 
   private void addMarkers(List<TakeStandbyPointResponse.PointCommit> commits, PackWriter packs) {
-    var bytes = new ByteArrayOutputStream();
-    for (var each : commits) {
-      bytes.writeBytes(
-          Bytes.copy(
-              OpenTransactions.marker(
-                      true, each.producerId(), each.decidedMs(), endOffset + ownMarkerCount++)
-                  .bytes()));
-    }
-    if (ownMarkerCount > 0) {
-      List<RecordBatch> markers = new ArrayList<>();
-      RecordBatches.in(ByteBuffer.wrap(bytes.toByteArray())).forEach(markers::add);
-      pieces.add(packs.add(this, markers, ByteBuffer.wrap(bytes.toByteArray())));
+    List<RecordBatch> markers =
+        commits.stream()
+            .map(
+                each ->
+                    OpenTransactions.marker(
+                        true, each.producerId(), each.decidedMs(), endOffset + ownMarkerCount++))
+            .toList();
+    if (!markers.isEmpty()) {
+      pieces.add(packs.add(this, markers, Batches.joined(markers)));
     }
   }
 
@@ -207,9 +200,7 @@ final class PartitionBackup {
         lastEpoch,
         end,
         ownMarkerCount,
-        0,
         fullBytes,
-        lastCrc,
         purgedOffset,
         new TreeMap<>(epochStarts),
         List.copyOf(pieces));

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.Endpoint;
+import barnabas.copy.log.Batches;
 import barnabas.copy.log.OpenTransactions;
 import barnabas.copy.state.SchemaCopy;
 import barnabas.record.BatchFilter;
@@ -60,7 +61,7 @@ record PartitionRestore(
   }
 
   private ByteBuffer restored(ByteBuffer piece, long untilOffset) {
-    List<ByteBuffer> batches = new ArrayList<>();
+    List<RecordBatch> batches = new ArrayList<>();
     boolean changed = false;
     for (RecordBatch batch : RecordBatches.in(piece)) {
       if (batch.baseOffset() >= untilOffset) {
@@ -70,18 +71,17 @@ record PartitionRestore(
         changed = true;
       } else if (ControlMarker.isCommit(batch) && !point.includes(batch, stored)) {
         batches.add(
-            OpenTransactions.marker(false, batch.producerId(), point.timeMs(), batch.baseOffset())
-                .bytes());
+            OpenTransactions.marker(false, batch.producerId(), point.timeMs(), batch.baseOffset()));
         changed = true;
       } else {
-        batches.add(batch.bytes());
+        batches.add(batch);
       }
     }
-    return changed ? joined(batches) : piece;
+    return changed ? Batches.joined(batches) : piece;
   }
 
   /// The batch without its records from an offset on. It still covers their offsets.
-  private static ByteBuffer before(RecordBatch batch, long untilOffset) {
+  private static RecordBatch before(RecordBatch batch, long untilOffset) {
     var records = new ByteArrayOutputStream();
     try {
       BatchHeader header =
@@ -90,15 +90,13 @@ record PartitionRestore(
                   () -> ByteInput.of(batch.recordBytes()),
                   record -> record.offset() < untilOffset)
               .write(records);
-      return joined(List.of(header.headerBytes(), ByteBuffer.wrap(records.toByteArray())));
+      return RecordBatch.at(
+          ByteBuffer.allocate(BatchHeader.HEADER_BYTES + records.size())
+              .put(header.headerBytes())
+              .put(records.toByteArray())
+              .flip());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private static ByteBuffer joined(List<ByteBuffer> parts) {
-    ByteBuffer all = ByteBuffer.allocate(parts.stream().mapToInt(ByteBuffer::remaining).sum());
-    parts.forEach(all::put);
-    return all.flip();
   }
 }

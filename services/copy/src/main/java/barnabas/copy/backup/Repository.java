@@ -3,8 +3,9 @@ package barnabas.copy.backup;
 import barnabas.admin.text.ToolFailure;
 import barnabas.auth.Secret;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
+import barnabas.copy.log.Batches;
 import barnabas.objects.BucketStore;
+import barnabas.record.RecordBatch;
 import barnabas.world.MissingObject;
 import barnabas.world.ObjectStore;
 import com.fasterxml.jackson.core.JacksonException;
@@ -28,7 +29,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +67,10 @@ public final class Repository implements AutoCloseable {
 
   private interface Call<T> {
     T run() throws IOException;
+  }
+
+  private interface Change {
+    void run() throws IOException;
   }
 
   private Repository(ObjectStore store, String location, @Nullable Encryption encryption) {
@@ -130,7 +137,7 @@ public final class Repository implements AutoCloseable {
   public Manifest manifest(String id) {
     Manifest manifest = ID.matcher(id).matches() ? read(MANIFESTS + id) : null;
     if (manifest == null) {
-      throw new CopyFailure(Cause.NO_SUCH_BACKUP, "%s has no backup %s".formatted(location, id));
+      throw Cause.NO_SUCH_BACKUP.failure("%s has no backup %s", location, id);
     } else if (!manifest.id().equals(id)) {
       throw damaged(MANIFESTS + id);
     }
@@ -198,6 +205,11 @@ public final class Repository implements AutoCloseable {
     return ByteBuffer.wrap(unseal(name, stored));
   }
 
+  /// The batches of some pieces, which are read as they are needed.
+  Stream<RecordBatch> batches(List<Manifest.Piece> pieces, Predicate<Manifest.Piece> wanted) {
+    return pieces.stream().filter(wanted).flatMap(each -> Batches.in(batches(each)).stream());
+  }
+
   static String sha256(ByteBuffer bytes) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -223,9 +235,9 @@ public final class Repository implements AutoCloseable {
     if (key == null && password == null) {
       return null;
     } else if (key == null) {
-      throw new CopyFailure(Cause.NOT_ENCRYPTED, location + " is not encrypted");
+      throw Cause.NOT_ENCRYPTED.failure("%s is not encrypted", location);
     } else if (password == null) {
-      throw new CopyFailure(Cause.ENCRYPTED, location + " is encrypted");
+      throw Cause.ENCRYPTED.failure("%s is encrypted", location);
     }
     Encryption opened = Encryption.of(key, password);
     if (opened == null) {
@@ -272,19 +284,20 @@ public final class Repository implements AutoCloseable {
   }
 
   private void put(String name, ByteBuffer bytes) {
-    try {
-      store.put(name, bytes);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    change(() -> store.put(name, bytes));
   }
 
   private void remove(String name) {
-    try {
-      store.delete(name);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    change(() -> store.delete(name));
+  }
+
+  private static void change(Change change) {
+    var _ =
+        io(
+            () -> {
+              change.run();
+              return true;
+            });
   }
 
   private static <T> T io(Call<T> call) {

@@ -1,11 +1,10 @@
 package barnabas.copy.backup;
 
+import barnabas.copy.log.Batches;
 import barnabas.record.ByteInput;
 import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
-import barnabas.record.RecordBatches;
 import barnabas.record.RecordReader;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,17 +40,20 @@ record RestorePoint(long timeMs, boolean isChosen, Map<Manifest.StoredPartition,
   }
 
   private long findEnd(Manifest.StoredPartition partition, Repository repository) {
-    long end = Math.max(partition.startOffset(), firstLater(partition, repository));
-    for (Manifest.Piece piece : partition.pieces().reversed()) {
-      if (piece.endOffset() > end && piece.firstCommitMs() <= timeMs) {
-        for (RecordBatch batch : RecordBatches.in(repository.batches(piece))) {
-          if (ControlMarker.isCommit(batch) && includes(batch, partition)) {
-            end = Math.max(end, batch.nextOffset());
-          }
-        }
-      }
-    }
-    return end;
+    long firstLater =
+        repository
+            .batches(partition.pieces(), each -> each.timestampMaxMs() > timeMs)
+            .mapToLong(batch -> firstLater(batch, partition.startOffset()))
+            .filter(offset -> offset >= 0)
+            .findFirst()
+            .orElse(partition.endOffset());
+    return repository
+        .batches(
+            partition.pieces(),
+            each -> each.endOffset() > firstLater && each.firstCommitMs() <= timeMs)
+        .filter(batch -> ControlMarker.isCommit(batch) && includes(batch, partition))
+        .mapToLong(RecordBatch::nextOffset)
+        .reduce(Math.max(partition.startOffset(), firstLater), Math::max);
   }
 
   /// The offset up to which a `read_committed` reader gets the same records as in the original: the
@@ -63,10 +65,10 @@ record RestorePoint(long timeMs, boolean isChosen, Map<Manifest.StoredPartition,
       boolean mayBeUndone =
           piece.firstCommitMs() < Long.MAX_VALUE
               && (isChosen || piece.endOffset() > partition.settledOffset());
-      List<RecordBatch> batches = new ArrayList<>();
-      if (mayBeUndone || !undoneProducers.isEmpty()) {
-        RecordBatches.in(repository.batches(piece)).forEach(batches::add);
-      }
+      List<RecordBatch> batches =
+          mayBeUndone || !undoneProducers.isEmpty()
+              ? Batches.in(repository.batches(piece))
+              : List.of();
       for (RecordBatch batch : batches.reversed()) {
         if (ControlMarker.isCommit(batch) && !includes(batch, partition)) {
           undoneProducers.add(batch.producerId());
@@ -85,36 +87,20 @@ record RestorePoint(long timeMs, boolean isChosen, Map<Manifest.StoredPartition,
     List<Manifest.Piece> rest =
         partition.pieces().stream().filter(piece -> piece.endOffset() > end).limit(2).toList();
     boolean passedLater = false;
-    for (Manifest.Piece piece : rest) {
-      for (RecordBatch batch : RecordBatches.in(repository.batches(piece))) {
-        if (batch.isControl() || batch.nextOffset() <= end) {
-          continue;
-        }
-        try (RecordReader record = RecordReader.of(batch, ByteInput.of(batch.recordBytes()))) {
-          while (record.next()) {
-            if (passedLater && record.timestampMs() >= 0 && record.timestampMs() <= timeMs) {
-              return true;
-            }
-            passedLater |= record.offset() >= end && record.timestampMs() > timeMs + DISORDER_MS;
+    for (RecordBatch batch : repository.batches(rest, _ -> true).toList()) {
+      if (batch.isControl() || batch.nextOffset() <= end) {
+        continue;
+      }
+      try (RecordReader record = RecordReader.of(batch, ByteInput.of(batch.recordBytes()))) {
+        while (record.next()) {
+          if (passedLater && record.timestampMs() >= 0 && record.timestampMs() <= timeMs) {
+            return true;
           }
+          passedLater |= record.offset() >= end && record.timestampMs() > timeMs + DISORDER_MS;
         }
       }
     }
     return false;
-  }
-
-  private long firstLater(Manifest.StoredPartition partition, Repository repository) {
-    for (Manifest.Piece piece : partition.pieces()) {
-      if (piece.timestampMaxMs() > timeMs) {
-        for (RecordBatch batch : RecordBatches.in(repository.batches(piece))) {
-          long offset = firstLater(batch, partition.startOffset());
-          if (offset >= 0) {
-            return offset;
-          }
-        }
-      }
-    }
-    return partition.endOffset();
   }
 
   /// -1 if the batch has no such record.

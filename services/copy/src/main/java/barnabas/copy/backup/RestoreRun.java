@@ -2,11 +2,11 @@ package barnabas.copy.backup;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.admin.text.Counts;
 import barnabas.admin.text.Progress;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
@@ -36,33 +36,16 @@ import java.util.stream.Stream;
 ///
 /// The topics refuse producers until everything else is done. So after an interruption, the same
 /// command continues.
-final class RestoreRun {
-  private final Endpoint target;
-  private final Repository repository;
-  private final Manifest manifest;
-  private final RestorePoint point;
-  private final TargetTopics topics;
-  private final Report report;
-
-  /// The selected topics, by their names in the target.
-  private final SortedMap<String, Manifest.StoredTopic> wanted;
-
-  RestoreRun(
-      Endpoint target,
-      Repository repository,
-      Manifest manifest,
-      RestorePoint point,
-      SortedMap<String, Manifest.StoredTopic> wanted,
-      TargetTopics topics,
-      Report report) {
-    this.target = target;
-    this.repository = repository;
-    this.manifest = manifest;
-    this.point = point;
-    this.wanted = new TreeMap<>(wanted);
-    this.topics = topics;
-    this.report = report;
-  }
+///
+/// @param wanted the selected topics, by their names in the target
+record RestoreRun(
+    Endpoint target,
+    Repository repository,
+    Manifest manifest,
+    RestorePoint point,
+    SortedMap<String, Manifest.StoredTopic> wanted,
+    TargetTopics topics,
+    Report report) {
 
   /// Leaves out the topics that an interrupted run has finished.
   ///
@@ -77,9 +60,8 @@ final class RestoreRun {
           if (topic.importSource().isEmpty()) {
             ordinary.add(name);
           } else if (!topic.importSource().equals(origin)) {
-            throw new CopyFailure(
-                Cause.OTHER_RESTORE,
-                "%s is being filled from %s".formatted(name, topic.importSource()));
+            throw Cause.OTHER_RESTORE.failure(
+                "%s is being filled from %s", name, topic.importSource());
           }
         });
     boolean wasFinishing =
@@ -87,12 +69,29 @@ final class RestoreRun {
             && ordinary.size() < existing.size()
             && ordinary.stream().allMatch(name -> isRestored(requireNonNull(existing.get(name))));
     if (!ordinary.isEmpty() && !wasFinishing) {
-      throw new CopyFailure(
-          Cause.TOPICS_EXIST, "these topics exist: %s".formatted(Names.list(ordinary)));
+      throw Cause.TOPICS_EXIST.failure("these topics exist: %s", Names.list(ordinary));
     }
     ordinary.forEach(wanted::remove);
     ordinary.forEach(existing::remove);
     return existing;
+  }
+
+  /// @param existing from [#check]
+  void run(
+      Restore request,
+      SortedMap<String, TopicDefinition> existing,
+      SchemaCopy schemas,
+      boolean hasSettings) {
+    Map<TopicPartition, Long> ends = restoreRecords(existing, schemas);
+    long groups =
+        request.prefix().isEmpty() ? restoreOffsets(ends, request.kept(), request.isWhole()) : 0;
+    if (hasSettings) {
+      settings().restore();
+    }
+    finish(hasSettings);
+    report.result(
+        "restored %s, and the offsets of %s"
+            .formatted(Counts.partitions(ends.size()), Counts.of(groups, "group")));
   }
 
   private boolean isRestored(TopicDefinition topic) {
@@ -106,8 +105,8 @@ final class RestoreRun {
   }
 
   /// @return the partitions' end offsets
-  Map<TopicPartition, Long> restoreRecords(
-      SortedMap<String, TopicDefinition> existing, SchemaCopy schemas, Progress progress) {
+  private Map<TopicPartition, Long> restoreRecords(
+      SortedMap<String, TopicDefinition> existing, SchemaCopy schemas) {
     SortedMap<String, TopicDefinition> definitions = new TreeMap<>();
     wanted.forEach((name, topic) -> definitions.put(name, topic.definition()));
     SortedMap<String, TopicDefinition> created =
@@ -130,35 +129,34 @@ final class RestoreRun {
     var bytes = new LongAdder();
     Map<TopicPartition, Long> ends = new ConcurrentHashMap<>();
 
-    var queue = new WorkQueue<>(partitions);
-    queue.run(
-        target.threads(),
-        () -> {
-          try (Endpoint own = target.another()) {
-            while (queue.next() instanceof PartitionRestore each) {
-              Endpoint watched =
-                  own.needing(List.of(requireNonNull(created.get(each.partition().topic()))));
-              try {
-                ends.put(each.partition(), each.run(repository, watched, bytes, queue::isStopped));
-              } catch (ToolFailure failure) {
-                boolean isDeleted =
-                    failure.code() == ErrorCode.BROKER_NOT_AVAILABLE
-                        || failure.code() == ErrorCode.UNKNOWN_TOPIC_ID;
-                throw isDeleted
-                    ? new ToolFailure(
-                        each.partition().topic() + " was deleted during the restore; run it again")
-                    : failure;
-              }
-            }
-          }
-        },
-        () -> progress.report(bytes.sum() >> 20, "MiB restored", bytes.sum() / Math.max(1, total)));
+    try (Progress progress = report.progress()) {
+      WorkQueue.forEach(
+          partitions,
+          target,
+          (own, each, stopped) ->
+              ends.put(
+                  each.partition(),
+                  each.run(
+                      repository,
+                      own.needing(List.of(requireNonNull(created.get(each.partition().topic())))),
+                      bytes,
+                      stopped)),
+          () ->
+              progress.report(bytes.sum() >> 20, "MiB restored", bytes.sum() / Math.max(1, total)));
+    } catch (ToolFailure failure) {
+      boolean isDeleted =
+          failure.code() == ErrorCode.BROKER_NOT_AVAILABLE
+              || failure.code() == ErrorCode.UNKNOWN_TOPIC_ID;
+      throw isDeleted
+          ? new ToolFailure("a topic was deleted during the restore; run it again")
+          : failure;
+    }
     return OpenTransactions.of(target, created, ends.keySet(), (_, _) -> -1)
         .end(target, ends, point.timeMs());
   }
 
   /// @return the number of groups
-  long restoreOffsets(Map<TopicPartition, Long> ends, KeptGroups kept, boolean isWhole) {
+  private long restoreOffsets(Map<TopicPartition, Long> ends, KeptGroups kept, boolean isWhole) {
     var replay = new StoredGroups(manifest, repository, point);
     topics.rememberIds(
         wanted.values().stream().map(Manifest.StoredTopic::definition).toList(),
@@ -170,12 +168,8 @@ final class RestoreRun {
         .run(manifest.allSettings(), kept, isWhole);
   }
 
-  void restoreSettings() {
-    settings().restore();
-  }
-
   /// One topic stays closed until the end, so that an interrupted run is recognized.
-  void finish(boolean startsServices) {
+  private void finish(boolean startsServices) {
     List<String> names =
         wanted.keySet().stream()
             .sorted(Comparator.comparing(name -> !InternalTopic.isOfService(name)))

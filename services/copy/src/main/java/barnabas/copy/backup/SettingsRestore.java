@@ -15,7 +15,6 @@ import barnabas.metadata.image.ImageEvents;
 import barnabas.metadata.schema.ConfigSet;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.ScramCredentialSet;
-import barnabas.wire.DescribeConfigsResponse;
 import barnabas.wire.ErrorCode;
 import java.util.List;
 import java.util.Set;
@@ -44,9 +43,8 @@ public record SettingsRestore(Endpoint target, Settings settings, Report report)
 
   public void restore() {
     setConfigs(key -> !SERVICE_KEYS.contains(key));
-    List<UserAdmin.Credential> present = target.ask((one, reply) -> new UserAdmin(one).list(reply));
     Set<String> users =
-        present.stream().map(UserAdmin.Credential::user).collect(Collectors.toSet());
+        target.users().stream().map(UserAdmin.Credential::user).collect(Collectors.toSet());
     apply(
         settings
             .only(
@@ -59,16 +57,16 @@ public record SettingsRestore(Endpoint target, Settings settings, Report report)
   }
 
   public void setConfigs(Predicate<String> keys) {
-    DescribeConfigsResponse.DescribeConfigsResult present =
-        target.ask(
-            (one, reply) -> one.configs().describe(ConfigAdmin.Resource.allBrokers(), reply));
+
     SortedMap<String, String> changes = settings.brokerConfigs();
     changes
         .keySet()
         .removeIf(
             key ->
                 !keys.test(key) || key.endsWith(".throttled.rate") || Configs.isClusterState(key));
-    present.configs().forEach(config -> changes.remove(config.name()));
+    target
+        .describe(ConfigAdmin.Resource.allBrokers())
+        .forEach(config -> changes.remove(config.name()));
     changes.computeIfPresent(
         SQL_NODE,
         (_, node) -> {

@@ -108,10 +108,9 @@ final class Succession {
   }
 
   private static ToolFailure notOwner(Manifest last) {
-    return new CopyFailure(
-        Cause.NOT_OWNER,
-        "this cluster does not know the last backup, %s: its data was put back to an earlier state, or it and the cluster that made that backup are copies of one another. Nothing was added"
-            .formatted(last.id()));
+    return Cause.NOT_OWNER.failure(
+        "this cluster does not know the last backup, %s: its data was put back to an earlier state, or it and the cluster that made that backup are copies of one another. Nothing was added",
+        last.id());
   }
 
   /// The newest backup is restored by default, and outlives pruning. So it must not have fewer
@@ -149,8 +148,8 @@ final class Succession {
         base.topics().isEmpty()
             || base.topics().stream().anyMatch(each -> ids.contains(each.definition().topicId()));
     if (!sharesTopics || !base.clusterId().equals(topology.clusterId())) {
-      throw new CopyFailure(
-          Cause.OTHER_CLUSTER, "the last backup is of another cluster, or all its topics are gone");
+      throw Cause.OTHER_CLUSTER.failure(
+          "the last backup is of another cluster, or all its topics are gone");
     }
   }
 }

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the visible batches of a partition's range in order. Owned by one thread.
@@ -30,6 +31,7 @@ public final class BatchStream {
 
   private final IntSupplier fetchBytes;
   private final PartitionCursor cursor;
+  private final TopicPartition partition;
   private final Range range;
   private final ArrayDeque<RecordBatch> batches = new ArrayDeque<>();
   private final ArrayDeque<Record> records = new ArrayDeque<>();
@@ -43,8 +45,14 @@ public final class BatchStream {
   public record Range(long from, long until, boolean readCommitted) {}
 
   /// Retention has deleted the next records.
-  public static final class Deleted extends Exception {
+  public static final class Deleted extends ToolFailure {
     private static final long serialVersionUID = 1L;
+
+    private Deleted(TopicPartition partition) {
+      super(
+          ErrorCode.OFFSET_NOT_AVAILABLE,
+          partition + ": records were deleted while they were read; try again");
+    }
   }
 
   public BatchStream(Endpoint cluster, TopicPartition partition, Uuid topicId, Range range) {
@@ -61,13 +69,14 @@ public final class BatchStream {
   /// From any source of batches.
   public BatchStream(PartitionCursor.Source source, IntSupplier fetchBytes, Range range) {
     this.fetchBytes = fetchBytes;
+    this.partition = source.partition();
     this.range = range;
     cursor = new PartitionCursor(source, range.from(), range.until());
   }
 
   /// Visits all batches of a range, including markers and aborted transactions.
   ///
-  /// @throws ToolFailure if retention deletes some meanwhile
+  /// @throws Deleted if retention deletes some meanwhile
   public static void scan(
       Endpoint cluster,
       TopicDefinition topic,
@@ -78,16 +87,14 @@ public final class BatchStream {
     while (cursor.hasNext()) {
       CheckedBatches fetched = cursor.next(cluster.fetchBytes());
       if (fetched.response().isOutOfRange()) {
-        throw new ToolFailure(
-            ErrorCode.OFFSET_NOT_AVAILABLE,
-            partition + ": records were deleted while they were read; run the command again");
+        throw new Deleted(partition);
       }
       fetched.all().stream().filter(each -> each.baseOffset() < range.until()).forEach(visitor);
     }
   }
 
   /// The next batch, if none of its records was taken; else null. It may exceed the range.
-  public @Nullable RecordBatch wholeBatch() throws Deleted {
+  public @Nullable RecordBatch wholeBatch() {
     return records.isEmpty() ? nextBatch() : null;
   }
 
@@ -100,7 +107,7 @@ public final class BatchStream {
   }
 
   /// The next record; null at the end.
-  public @Nullable Record record() throws Deleted {
+  public @Nullable Record record() {
     while (records.isEmpty() && nextBatch() != null) {
       for (Record record : batches.remove().records(DECOMPRESSED_BYTES_MAX)) {
         if (record.offset() >= range.from() && record.offset() < range.until()) {
@@ -126,15 +133,21 @@ public final class BatchStream {
     return hidden.containsKey(record.offset()) && !hides(record);
   }
 
+  /// The remaining records, which are fetched as they are needed.
+  public Stream<Record> records() {
+    return Stream.generate(() -> record() == null ? null : records.remove())
+        .takeWhile(Objects::nonNull);
+  }
+
   public void skipRecord() {
     records.remove();
   }
 
-  private @Nullable RecordBatch nextBatch() throws Deleted {
+  private @Nullable RecordBatch nextBatch() {
     while (batches.isEmpty() && cursor.hasNext()) {
       CheckedBatches fetched = cursor.next(fetchBytes.getAsInt());
       if (fetched.response().isOutOfRange()) {
-        throw new Deleted();
+        throw new Deleted(partition);
       }
       sawGap |= fetched.hasGap();
       batches.addAll(fetched.visible());

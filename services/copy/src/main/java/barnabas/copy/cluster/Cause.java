@@ -1,5 +1,7 @@
 package barnabas.copy.cluster;
 
+import java.util.Collection;
+
 /// The causes of failures and warnings for which a user has something to decide or to do. The
 /// library states the fact, and the command adds the advice, since only the command knows its
 /// options.
@@ -79,5 +81,19 @@ public enum Cause {
   COPY_EXPIRED,
   COPY_PARTITIONER,
   COPY_REFUSED,
-  COPY_GROUPS,
+  COPY_GROUPS;
+
+  /// @param fact a format for the arguments
+  @SuppressWarnings("AnnotateFormatMethod")
+  public CopyFailure failure(String fact, Object... arguments) {
+    return new CopyFailure(this, fact.formatted(arguments));
+  }
+
+  /// @param fact has `%s` for the names
+  /// @throws CopyFailure if there are any
+  public void requireNone(Collection<?> names, String fact) {
+    if (!names.isEmpty()) {
+      throw failure(fact, Names.list(names));
+    }
+  }
 }

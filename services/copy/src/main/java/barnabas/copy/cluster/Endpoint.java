@@ -1,7 +1,6 @@
 package barnabas.copy.cluster;
 
 import barnabas.admin.connection.BlockingAdmin;
-import barnabas.admin.connection.Lookups;
 import barnabas.admin.connection.TransactionSender;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.offsets.Eviction;
@@ -16,14 +15,16 @@ import barnabas.client.ProducerSettings;
 import barnabas.client.Reply;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
+import barnabas.client.UserAdmin;
 import barnabas.sockets.ProcessHeap;
 import barnabas.wire.DescribeClusterResponse;
 import barnabas.wire.DescribeConfigsResponse;
-import barnabas.wire.DescribeLogDirsResponse;
+import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResourceResult;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ImportRecordsResponse;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import barnabas.wire.ListGroupsResponse;
+import barnabas.wire.OffsetForLeaderEpochResponse.EpochEndOffset;
 import barnabas.wire.OwnTimestamps;
 import barnabas.world.Countdown;
 import java.util.Collection;
@@ -32,7 +33,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -53,8 +56,9 @@ public final class Endpoint implements AutoCloseable {
   private static final int SEND_BUFFER_BYTES = 4 << 20;
 
   private static final byte DEFAULT_CONFIG = 5;
+  private static final int POLL_MS = 50;
   private static final int SLOW_MS = 10_000;
-  private static final int LOG_DIRS_WAIT_MS = 5_000;
+
   private static final int FETCH_WAIT_MS = 200;
   private static final int DELAYS_PER_CHECK = 10;
   private static final int REQUESTS_AT_ONCE = 50;
@@ -171,6 +175,11 @@ public final class Endpoint implements AutoCloseable {
     return begin(question).get();
   }
 
+  /// As [#ask], but returns `instead` for an error code.
+  public <R> R askUnless(ErrorCode code, R instead, BiConsumer<Admin, Reply<R>> question) {
+    return ask(BlockingAdmin.unless(List.of(code), instead, question));
+  }
+
   /// Sends a request. The result waits for the response.
   private <R> Supplier<R> begin(BiConsumer<Admin, Reply<R>> question) {
     Supplier<R> response =
@@ -216,8 +225,12 @@ public final class Endpoint implements AutoCloseable {
     return failures;
   }
 
+  public void configure(String topic, Map<String, ? extends @Nullable String> changes) {
+    configure(Map.of(topic, new TreeMap<>(changes)));
+  }
+
   /// Changes the configs of each topic atomically; null deletes a value.
-  public void configure(SortedMap<String, SortedMap<String, @Nullable String>> byTopic) {
+  public void configure(Map<String, SortedMap<String, @Nullable String>> byTopic) {
     for (var part :
         byTopic.entrySet().stream().gather(Gatherers.windowFixed(TOPICS_PER_REQUEST)).toList()) {
       Map<String, SortedMap<String, @Nullable String>> changes = new TreeMap<>();
@@ -227,12 +240,25 @@ public final class Endpoint implements AutoCloseable {
     }
   }
 
-  /// The configs that are set for a broker, or for all.
-  public SortedMap<String, String> configs(ConfigAdmin.Resource resource) {
-    DescribeConfigsResponse.DescribeConfigsResult found =
-        ask((one, reply) -> one.configs().describe(resource, reply));
+  /// The configs that are set for all brokers, without the secret ones.
+  public SortedMap<String, String> clusterConfigs() {
+    return configs(ConfigAdmin.Resource.allBrokers());
+  }
+
+  /// The configs that are set for one of the brokers.
+  public SortedMap<String, String> brokerConfigs() {
+    return configs(ConfigAdmin.Resource.broker(describe(List.of()).brokers().firstKey()));
+  }
+
+  public List<DescribeConfigsResourceResult> describe(ConfigAdmin.Resource resource) {
+    return this.<DescribeConfigsResponse.DescribeConfigsResult>ask(
+            (one, reply) -> one.configs().describe(resource, reply))
+        .configs();
+  }
+
+  private SortedMap<String, String> configs(ConfigAdmin.Resource resource) {
     SortedMap<String, String> configs = new TreeMap<>();
-    for (var config : found.configs()) {
+    for (var config : describe(resource)) {
       if (config.configSource() != DEFAULT_CONFIG && config.value() instanceof String value) {
         configs.put(config.name(), value);
       }
@@ -245,6 +271,14 @@ public final class Endpoint implements AutoCloseable {
     return ask((one, reply) -> one.describe(null, reply));
   }
 
+  public Topology describe(List<String> topics) {
+    return ask((one, reply) -> one.describe(topics, reply));
+  }
+
+  public List<UserAdmin.Credential> users() {
+    return ask((one, reply) -> new UserAdmin(one).list(reply));
+  }
+
   /// The registered brokers. One that is down gets its replicas when it returns.
   public int brokerCount() {
     return this.<DescribeClusterResponse>ask((one, reply) -> new ClusterAdmin(one).brokers(reply))
@@ -252,58 +286,47 @@ public final class Endpoint implements AutoCloseable {
         .size();
   }
 
-  /// Fails if a wanted topic is hidden from the user.
-  ///
-  /// @param user names the user in the message
-  public void requireVisible(String user, Predicate<String> wanted) {
-    List<String> hidden = hiddenTopics(wanted);
-    if (!hidden.isEmpty()) {
-      throw new CopyFailure(
-          Cause.HIDDEN_TOPICS, "%s may not read %s".formatted(user, Names.list(hidden)));
-    }
-  }
-
-  /// The topics that this user may not describe. Metadata leaves them out, but DescribeLogDirs
-  /// lists them if the user may describe the cluster.
-  private List<String> hiddenTopics(Predicate<String> wanted) {
-    Topology visible = describe();
-    SortedMap<Integer, DescribeLogDirsResponse> brokers =
-        ask(
-            (one, reply) ->
-                new ClusterAdmin(one).logDirs(visible.brokers().keySet(), LOG_DIRS_WAIT_MS, reply));
-    // Before version 3, a refusal is a response without directories.
-    if (brokers.values().stream().filter(each -> !each.results().isEmpty()).count()
-        < visible.brokers().size()) {
-      warnings.accept(
-          label
-              + "can't check whether ACLs hide topics, since a broker does not describe its log directories; hidden topics are left out");
-    }
-    List<String> others =
-        brokers.values().stream()
-            .flatMap(broker -> broker.results().stream())
-            .flatMap(directory -> directory.topics().stream())
-            .map(DescribeLogDirsResponse.DescribeLogDirsTopic::name)
-            .filter(name -> visible.topic(name) == null && wanted.test(name))
-            .distinct()
-            .toList();
-    return denied(others);
-  }
-
-  /// Those among some topics that this user may not describe.
-  public List<String> denied(List<String> topics) {
-    if (topics.isEmpty()) {
-      return topics;
-    }
-    return Lookups.denied(ask((one, reply) -> one.describe(topics, reply)));
-  }
-
   public SortedMap<TopicPartition, Long> startOffsets(Collection<TopicPartition> partitions) {
-    return ask((one, reply) -> one.listOffsets(at(partitions, Admin.EARLIEST), reply));
+    return offsetsAt(partitions, Admin.EARLIEST);
+  }
+
+  /// @param time a timestamp, or one of the special values of ListOffsets
+  public SortedMap<TopicPartition, Long> offsetsAt(
+      Collection<TopicPartition> partitions, long time) {
+    return ask((one, reply) -> one.listOffsets(at(partitions, time), reply));
+  }
+
+  public long offsetAt(TopicPartition partition, long time) {
+    return Objects.requireNonNull(offsetsAt(List.of(partition), time).get(partition));
+  }
+
+  /// Each partition's latest leader epoch up to a given one, and the offset at which it ends.
+  public SortedMap<TopicPartition, EpochEndOffset> epochEnds(Map<TopicPartition, Integer> epochs) {
+    return ask((one, reply) -> new CopyAdmin(one).epochEnds(epochs, reply));
+  }
+
+  /// Waits until the transactions before some offsets have ended.
+  ///
+  /// @return the partitions in which one is still open after that time
+  public SortedSet<TopicPartition> awaitStable(Map<TopicPartition, Long> ends, long waitMs) {
+    SortedSet<TopicPartition> open = new TreeSet<>(ends.keySet());
+    for (long endMs = monotonicMs() + waitMs; ; pause(POLL_MS)) {
+      stableOffsets(open)
+          .forEach(
+              (each, stable) -> {
+                if (stable >= Objects.requireNonNull(ends.get(each))) {
+                  open.remove(each);
+                }
+              });
+      if (open.isEmpty() || monotonicMs() >= endMs) {
+        return open;
+      }
+    }
   }
 
   /// The high watermarks.
   public SortedMap<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
-    return ask((one, reply) -> one.listOffsets(at(partitions, Admin.LATEST), reply));
+    return offsetsAt(partitions, Admin.LATEST);
   }
 
   /// The last stable offsets.
@@ -311,14 +334,13 @@ public final class Endpoint implements AutoCloseable {
     return ask((one, reply) -> one.listStableOffsets(at(partitions, Admin.LATEST), reply));
   }
 
-  /// The offsets after the last tombstone or marker that compaction has removed. Empty if a broker
-  /// is of release 0.3, which does not tell them.
+  /// The offsets after the last tombstone or marker that compaction has removed. Empty for Apache
+  /// Kafka, which does not tell them.
   public SortedMap<TopicPartition, Long> purgedOffsets(Collection<TopicPartition> partitions) {
-    return ask(
-        BlockingAdmin.<Admin, SortedMap<TopicPartition, Long>>unless(
-            List.of(ErrorCode.UNSUPPORTED_VERSION),
-            new TreeMap<>(),
-            (one, reply) -> one.listOffsets(at(partitions, OwnTimestamps.PURGED), reply)));
+    return this.<SortedMap<TopicPartition, Long>>askUnless(
+        ErrorCode.UNSUPPORTED_VERSION,
+        new TreeMap<>(),
+        (one, reply) -> one.listOffsets(at(partitions, OwnTimestamps.PURGED), reply));
   }
 
   /// The size for the next fetch, from all leaders together.
@@ -410,6 +432,10 @@ public final class Endpoint implements AutoCloseable {
     return ends;
   }
 
+  void warn(String line) {
+    warnings.accept(label + line);
+  }
+
   /// Begins the messages about this cluster.
   public String label() {
     return label;
@@ -462,9 +488,8 @@ public final class Endpoint implements AutoCloseable {
     if (count % DELAYS_PER_CHECK == 0
         && new Activity(admin, describe().brokers().keySet()).remoteDamage(partition)
             instanceof String damage) {
-      throw new CopyFailure(
-          Cause.REMOTE_DAMAGE,
-          "%s%s can't be read from offset %d: %s".formatted(label, partition, offset, damage));
+      throw Cause.REMOTE_DAMAGE.failure(
+          "%s%s can't be read from offset %d: %s", label, partition, offset, damage);
     } else if (count == SLOW_MS / FETCH_WAIT_MS) {
       warnings.accept(
           "%swaiting for offset %d of %s from remote storage".formatted(label, offset, partition));

@@ -6,7 +6,6 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.records.Retention;
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.Admin;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.FormerIds;
 import barnabas.client.TopicPartition;
@@ -62,6 +61,11 @@ public record TopicDefinition(
 
   private static final byte SET_FOR_TOPIC = 1;
   private static final int TOPICS_PER_REQUEST = 200;
+
+  /// Without configs.
+  public TopicDefinition(String name, String id, int partitionCount) {
+    this(name, id, partitionCount, -1, new TreeMap<>(), new TreeMap<>());
+  }
 
   /// Those of a cluster, by name. A topic that is deleted meanwhile is left out.
   public static SortedMap<String, TopicDefinition> of(
@@ -148,11 +152,10 @@ public record TopicDefinition(
 
   /// Results without configs if the cluster lacks DescribeConfigs.
   private static List<DescribeConfigsResult> describe(Endpoint cluster, List<String> names) {
-    return cluster.ask(
-        BlockingAdmin.<Admin, List<DescribeConfigsResult>>unless(
-            List.of(ErrorCode.UNSUPPORTED_VERSION),
-            names.stream().map(DescribeConfigsResult.DEFAULT::withResourceName).toList(),
-            (one, reply) -> one.configs().describeAll(ConfigAdmin.Kind.TOPIC, names, reply)));
+    return cluster.askUnless(
+        ErrorCode.UNSUPPORTED_VERSION,
+        names.stream().map(DescribeConfigsResult.DEFAULT::withResourceName).toList(),
+        (one, reply) -> one.configs().describeAll(ConfigAdmin.Kind.TOPIC, names, reply));
   }
 
   /// Kafka before 3.6 has one limit for timestamps in the past and in the future. Until 4.0, it

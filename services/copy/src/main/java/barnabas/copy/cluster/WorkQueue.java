@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,28 @@ public final class WorkQueue<T> {
           }
         },
         () -> {});
+  }
+
+  /// Work on one item, over the connections of its thread.
+  public interface ClusterTask<T> {
+    /// @param stopped whether it should return without finishing
+    void run(Endpoint own, T item, BooleanSupplier stopped);
+  }
+
+  /// Runs a task for all items on the threads of a cluster.
+  public static <T> void forEach(
+      Collection<T> items, Endpoint cluster, ClusterTask<T> task, Runnable tick) {
+    var queue = new WorkQueue<>(items);
+    queue.run(
+        cluster.threads(),
+        () -> {
+          try (Endpoint own = cluster.another()) {
+            for (T item = queue.next(); item != null; item = queue.next()) {
+              task.run(own, item, queue::isStopped);
+            }
+          }
+        },
+        tick);
   }
 
   /// Runs `worker` on each thread, and waits until all have returned.

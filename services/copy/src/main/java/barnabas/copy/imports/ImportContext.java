@@ -4,12 +4,10 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicSelection;
+import barnabas.copy.cluster.Visibility;
 import barnabas.copy.state.AclCheck;
-import barnabas.copy.state.DefaultAccess;
 import barnabas.copy.state.SchemaCopy;
 import barnabas.copy.state.SchemaTopic;
-import barnabas.copy.state.Settings;
-import barnabas.copy.state.SettingsAdmin;
 import barnabas.copy.state.TargetTopics;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.schemas.store.SchemaRecords;
@@ -33,7 +31,7 @@ public record ImportContext(
 
   /// @throws ToolFailure if the selection names a topic that the source lacks or hides
   public ImportPlan plan() {
-    source.requireVisible("the source's user", this::selects);
+    new Visibility(source).require("the source's user", this::selects);
     ImportPlan plan = ImportPlan.of(this);
     selection.requireFound(
         Stream.concat(plan.names().stream(), plan.importing().stream()).toList(), "the source");
@@ -74,15 +72,11 @@ public record ImportContext(
 
   /// Refuses if users could read copies that they can't read at the source.
   public void requireAcls(ImportPlan plan, AclCheck acls) {
-    Settings original =
-        new SettingsAdmin(source).acls(denied -> acls.refuse("the source's " + denied));
+
     Map<String, String> withoutAcls = new TreeMap<>();
     if (selection.namesTopics()) {
       plan.sources().keySet().forEach(name -> withoutAcls.put(name, name));
     }
-    acls.require(original, target, withoutAcls);
-    if (DefaultAccess.whyOpened(source, target) instanceof String reason) {
-      acls.refuse(reason);
-    }
+    acls.require(source, target, withoutAcls);
   }
 }

@@ -12,6 +12,7 @@ import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.cluster.Visibility;
 import barnabas.copy.log.Comparison;
 import barnabas.copy.log.Histories;
 import barnabas.copy.state.AclCheck;
@@ -85,8 +86,7 @@ public record ImportFinish(
       requireStopped(context, run.groups());
       warn(context, plan);
       context.topics().rememberIds(plan.sources().values(), run.groups(), copied);
-      unlimited.forEach(
-          name -> context.topics().alter(name, new TreeMap<>(ExpiredRecords.KEEPING)));
+      unlimited.forEach(name -> context.target().configure(name, ExpiredRecords.KEEPING));
       plan.importing().forEach(context.topics()::finish);
       context
           .report()
@@ -104,9 +104,10 @@ public record ImportFinish(
 
   private static void requireNoGap(ImportContext context, ImportPlan plan) {
     Endpoint source = context.source();
-    if (!source.denied(List.of(InternalTopic.CONSUMER_OFFSETS.topicName())).isEmpty()) {
-      throw new CopyFailure(
-          Cause.HIDDEN_GROUPS,
+    if (!new Visibility(source)
+        .denied(List.of(InternalTopic.CONSUMER_OFFSETS.topicName()))
+        .isEmpty()) {
+      throw Cause.HIDDEN_GROUPS.failure(
           "the source's user may not describe __consumer_offsets, so groups may be missing here");
     }
     List<TopicPartition> partitions = TopicDefinition.partitionsOf(plan.sources().values());
@@ -125,12 +126,8 @@ public record ImportFinish(
                     end.getValue() > 0 && end.getValue() < requireNonNull(starts.get(end.getKey())))
             .map(Map.Entry::getKey)
             .toList();
-    if (!overtaken.isEmpty()) {
-      throw new CopyFailure(
-          Cause.DELETED_AT_SOURCE,
-          "the source has deleted records of %s before they were copied"
-              .formatted(Names.list(overtaken)));
-    }
+    Cause.DELETED_AT_SOURCE.requireNone(
+        overtaken, "the source has deleted records of %s before they were copied");
   }
 
   /// The copy may have records that the source has deleted, and may lack some that the source has.
@@ -148,24 +145,16 @@ public record ImportFinish(
 
   /// Whether a partition's first record with a timestamp is older than a time.
   private static boolean beginsBefore(Endpoint cluster, TopicDefinition topic, long timeMs) {
-    return !offsetsAt(cluster, topic, 0).equals(offsetsAt(cluster, topic, timeMs));
-  }
-
-  private static SortedMap<TopicPartition, Long> offsetsAt(
-      Endpoint cluster, TopicDefinition topic, long timeMs) {
-    Map<TopicPartition, Long> times = new TreeMap<>();
-    topic.partitions().forEach(each -> times.put(each, timeMs));
-    return cluster.ask((one, reply) -> one.listOffsets(times, reply));
+    return !cluster
+        .offsetsAt(topic.partitions(), 0)
+        .equals(cluster.offsetsAt(topic.partitions(), timeMs));
   }
 
   /// A finished import tells the user to move all clients, so no selected topic may be left out.
   private static void requireAllBegun(ImportContext context, ImportPlan plan) {
     List<String> notBegun =
         plan.sources().keySet().stream().filter(name -> !plan.targets().containsKey(name)).toList();
-    if (!notBegun.isEmpty()) {
-      throw new CopyFailure(
-          Cause.NOT_IMPORTED, "no import has begun %s".formatted(Names.list(notBegun)));
-    }
+    Cause.NOT_IMPORTED.requireNone(notBegun, "no import has begun %s");
     List<String> others =
         plan.takenWithoutSchemas().values().stream()
             .filter(
@@ -173,11 +162,8 @@ public record ImportFinish(
                     !isCopied(context, topic, requireNonNull(plan.targets().get(topic.name()))))
             .map(TopicDefinition::name)
             .toList();
-    if (!others.isEmpty()) {
-      throw new CopyFailure(
-          Cause.OTHER_RECORDS,
-          "the topics %s exist here, but lack records of the source".formatted(Names.list(others)));
-    }
+    Cause.OTHER_RECORDS.requireNone(
+        others, "the topics %s exist here, but lack records of the source");
   }
 
   /// Whether an ordinary topic has the source's last records, as after an earlier import.
@@ -223,12 +209,9 @@ public record ImportFinish(
                 });
       }
     }
-    if (!repeating.isEmpty()) {
-      throw new CopyFailure(
-          Cause.REDELIVERY,
-          "these queues may have finished records after unfinished ones, which would be delivered again: %s"
-              .formatted(Names.list(repeating)));
-    }
+    Cause.REDELIVERY.requireNone(
+        repeating,
+        "these queues may have finished records after unfinished ones, which would be delivered again: %s");
   }
 
   private static void requireIdle(Endpoint source, SortedMap<TopicPartition, Long> ends) {
@@ -267,10 +250,9 @@ public record ImportFinish(
     List<String> active =
         GroupOffsets.runningIn(context.source()).stream().filter(reading::contains).toList();
     if (!active.isEmpty() && !allowsRepeats) {
-      throw new CopyFailure(
-          Cause.GROUPS_AT_SOURCE,
-          "the groups %s still run at the source; what they commit there from now on, they will read again here"
-              .formatted(Names.list(active)));
+      throw Cause.GROUPS_AT_SOURCE.failure(
+          "the groups %s still run at the source; what they commit there from now on, they will read again here",
+          Names.list(active));
     }
   }
 }

@@ -58,10 +58,9 @@ final class ImportLane implements AutoCloseable {
   /// @throws CopyFailure unless the source continues the copy
   static void require(TopicPartition partition, @Nullable Comparison comparison) {
     if (comparison != null && !comparison.isEqual()) {
-      throw new CopyFailure(
-          Cause.IMPORT_DIVERGED,
-          "%s: the source no longer has the records that were copied (%s), as after an unclean election or a long interruption"
-              .formatted(partition, comparison.reason()));
+      throw Cause.IMPORT_DIVERGED.failure(
+          "%s: the source no longer has the records that were copied (%s), as after an unclean election or a long interruption",
+          partition, comparison.reason());
     }
   }
 

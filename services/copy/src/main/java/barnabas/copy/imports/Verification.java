@@ -6,8 +6,8 @@ import barnabas.admin.text.Counts;
 import barnabas.admin.text.Progress;
 import barnabas.client.CommittedOffset;
 import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.BatchStream;
 import barnabas.copy.cluster.Endpoint;
-import barnabas.copy.cluster.Interruption;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.cluster.WorkQueue;
 import barnabas.copy.log.Comparison;
@@ -115,7 +115,7 @@ public final class Verification {
       if (!difference.isEmpty()) {
         differences.add(partition + ": " + difference);
       }
-    } catch (Interruption _) {
+    } catch (BatchStream.Deleted _) {
       // Retention has deleted records meanwhile.
       compareRecords(source, target, partition);
     }

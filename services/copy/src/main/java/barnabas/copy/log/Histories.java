@@ -50,8 +50,7 @@ public final class Histories {
     due.stream()
         .filter(each -> each.provenEpoch() >= 0)
         .forEach(each -> epochs.put(each.partition, each.provenEpoch()));
-    SortedMap<TopicPartition, EpochEndOffset> ends =
-        source.ask((one, reply) -> new CopyAdmin(one).epochEnds(epochs, reply));
+    SortedMap<TopicPartition, EpochEndOffset> ends = source.epochEnds(epochs);
     Map<TopicPartition, Tail> tails = new TreeMap<>();
     for (PartitionFollower each : due) {
       // Without an end, the source has deleted all records of that epoch.

@@ -2,7 +2,6 @@ package barnabas.copy.log;
 
 import static java.util.Objects.requireNonNull;
 
-import barnabas.auth.Bytes;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.Endpoint;
@@ -11,8 +10,6 @@ import barnabas.record.ControlMarker;
 import barnabas.record.RecordBatch;
 import barnabas.wire.DescribeProducersResponse.ProducerState;
 import barnabas.wire.Uuid;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -103,15 +100,16 @@ public record OpenTransactions(
   }
 
   private void addMarkers(Appends appends, TopicPartition partition, long end, long abortedMs) {
-    var markers = new ByteArrayOutputStream();
-    long offset = end;
+    List<RecordBatch> markers = new ArrayList<>();
     for (Open each : requireNonNull(open.get(partition))) {
-      long timeMs = each.commits() ? each.committedMs : abortedMs;
-      markers.writeBytes(
-          Bytes.copy(marker(each.commits(), each.producerId, timeMs, offset++).bytes()));
+      markers.add(
+          marker(
+              each.commits(),
+              each.producerId,
+              each.commits() ? each.committedMs : abortedMs,
+              end + markers.size()));
     }
     Uuid id = requireNonNull(topics.get(partition.topic())).topicId();
-    appends.add(
-        partition, new CopyAdmin.Batches(id, end, 0, ByteBuffer.wrap(markers.toByteArray())));
+    appends.add(partition, new CopyAdmin.Batches(id, end, 0, Batches.joined(markers)));
   }
 }

@@ -5,12 +5,9 @@ import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.record.BatchFilter;
 import barnabas.record.RecordBatch;
-import barnabas.record.RecordBatches;
 import barnabas.wire.TakeStandbyPointResponse.PointPartition;
 import barnabas.wire.Uuid;
 import barnabas.world.Invariant;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -180,10 +177,7 @@ public final class PartitionFollower {
       surplus = List.of();
     } else if (bytes > 0) {
       // The response's buffer may be far larger.
-      ByteBuffer own = ByteBuffer.allocate((int) bytes);
-      surplus.forEach(batch -> own.put(batch.bytes()));
-      surplus = new ArrayList<>();
-      RecordBatches.in(own.flip()).forEach(surplus::add);
+      surplus = Batches.in(Batches.joined(surplus));
     }
     return surplus.isEmpty() ? 0 : bytes;
   }

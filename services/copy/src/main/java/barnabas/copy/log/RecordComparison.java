@@ -1,7 +1,6 @@
 package barnabas.copy.log;
 
 import barnabas.copy.cluster.BatchStream;
-import barnabas.copy.cluster.Interruption;
 import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import java.nio.ByteBuffer;
@@ -101,19 +100,14 @@ public final class RecordComparison {
     commonEnd = from;
     // Compaction removes aborted records without replacing them.
     long stable = Math.clamp(Math.min(source.stableOffset(), copy.stableOffset()), from, end);
-    try {
-      String difference =
-          firstDifference(source.read(from, stable, true), copy.read(from, stable, true));
-      return difference != null
-          ? difference
-          : firstDifference(source.read(stable, end, false), copy.read(stable, end, false));
-    } catch (BatchStream.Deleted _) {
-      throw deleted();
-    }
+    String difference =
+        firstDifference(source.read(from, stable, true), copy.read(from, stable, true));
+    return difference != null
+        ? difference
+        : firstDifference(source.read(stable, end, false), copy.read(stable, end, false));
   }
 
-  private @Nullable String firstDifference(BatchStream there, BatchStream here)
-      throws BatchStream.Deleted {
+  private @Nullable String firstDifference(BatchStream there, BatchStream here) {
     while (true) {
       if (onlyAtSource.isEmpty() && onlyHere.isEmpty() && skipEqualBatches(there, here)) {
         continue;
@@ -145,7 +139,7 @@ public final class RecordComparison {
   }
 
   /// Batches with the same content need not be decoded.
-  private boolean skipEqualBatches(BatchStream there, BatchStream here) throws BatchStream.Deleted {
+  private boolean skipEqualBatches(BatchStream there, BatchStream here) {
     RecordBatch left = there.wholeBatch();
     RecordBatch right = here.wholeBatch();
     if (left == null || right == null || !left.hasSameContent(right)) {
@@ -193,20 +187,12 @@ public final class RecordComparison {
   /// The later records of a side may have replaced those that it lacks.
   private static void forgetReplaced(LogView side, long from, Map<Long, Long> unmatched) {
     BatchStream later = side.read(Math.max(from, side.startOffset()), side.stableOffset(), true);
-    try {
-      while (!unmatched.isEmpty() && later.record() instanceof Record record) {
-        if (record.key() instanceof ByteBuffer key) {
-          unmatched.remove(hash(key));
-        }
-        later.skipRecord();
+    while (!unmatched.isEmpty() && later.record() instanceof Record record) {
+      if (record.key() instanceof ByteBuffer key) {
+        unmatched.remove(hash(key));
       }
-    } catch (BatchStream.Deleted _) {
-      throw deleted();
+      later.skipRecord();
     }
-  }
-
-  private static Interruption deleted() {
-    return new Interruption("records were deleted while they were compared");
   }
 
   private static long hash(ByteBuffer key) {

@@ -2,11 +2,9 @@ package barnabas.copy.rebuild;
 
 import static java.util.Objects.requireNonNull;
 
-import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
-import barnabas.client.ConfigAdmin;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
@@ -17,6 +15,7 @@ import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.cluster.WorkQueue;
 import barnabas.copy.state.SchemaCopy;
+import barnabas.copy.state.SchemaTopic;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.EventCodec;
 import barnabas.metadata.image.Ownership;
@@ -26,7 +25,6 @@ import barnabas.metadata.image.RemoteLogs;
 import barnabas.metadata.image.RemotePointer;
 import barnabas.metadata.image.TierConfigs;
 import barnabas.record.BatchHeader;
-import barnabas.record.RecordBatches;
 import barnabas.replica.remote.NewestManifest;
 import barnabas.replica.remote.OwnerTokens;
 import barnabas.replica.remote.PartitionTakeOver;
@@ -84,7 +82,7 @@ public final class OwnStoreTakeOver {
     this.cluster = target.describe();
     this.clusterId = requireNonNull(cluster.clusterId());
     this.state = describe(target);
-    this.brokerConfigs = target.configs(ConfigAdmin.Resource.allBrokers());
+    this.brokerConfigs = target.clusterConfigs();
     this.topics =
         TopicDefinition.of(target, cluster, topic -> InternalTopic.named(topic.name()) == null);
   }
@@ -92,18 +90,16 @@ public final class OwnStoreTakeOver {
   /// Empty for a cluster of release 0.4.
   private static RemoteLogs describe(Endpoint target) {
     TakeOverStoresResponse response =
-        target.ask(
-            BlockingAdmin.<Admin, TakeOverStoresResponse>unless(
-                List.of(ErrorCode.UNSUPPORTED_VERSION),
-                TakeOverStoresResponse.DEFAULT.withEvents(EventCodec.encode(List.of())),
-                (one, reply) -> new CopyAdmin(one).takeOver(TakeOverStoresRequest.DEFAULT, reply)));
+        target.askUnless(
+            ErrorCode.UNSUPPORTED_VERSION,
+            TakeOverStoresResponse.DEFAULT.withEvents(EventCodec.encode(List.of())),
+            (one, reply) -> new CopyAdmin(one).takeOver(TakeOverStoresRequest.DEFAULT, reply));
     return RemoteLogs.of(EventCodec.decode(response.events()));
   }
 
   /// The brokers' `remote.log.storage.url`; empty if they have none.
   public String brokersLocation() {
-    var broker = ConfigAdmin.Resource.broker(cluster.brokers().firstKey());
-    return target.configs(broker).getOrDefault(TierConfigs.URL, "");
+    return target.brokerConfigs().getOrDefault(TierConfigs.URL, "");
   }
 
   public boolean needsRemoteStore() {
@@ -267,10 +263,7 @@ public final class OwnStoreTakeOver {
     if (copy == null) {
       return;
     }
-    var records = new SchemaRecords();
-    for (ByteBuffer piece : StoredCluster.pieces(copy)) {
-      RecordBatches.in(piece).forEach(batch -> SchemaCopy.apply(records, batch, report));
-    }
+    SchemaRecords records = SchemaTopic.of(StoredCluster.batches(copy).stream(), report);
     List<String> obstacles = schemas.obstaclesTo(records.state());
     if (!obstacles.isEmpty()) {
       losses.add(
@@ -389,11 +382,10 @@ public final class OwnStoreTakeOver {
     } else if (awaitsAdoption(topic, partition.partition())) {
       return null;
     }
-    SortedMap<TopicPartition, Long> starts =
-        target.ask((one, reply) -> one.listOffsets(Map.of(partition, EARLIEST_LOCAL), reply));
+
     return new PartitionTakeOver.LocalLog(
-        requireNonNull(starts.get(partition)),
-        requireNonNull(target.endOffsets(List.of(partition)).get(partition)),
+        target.offsetAt(partition, EARLIEST_LOCAL),
+        target.offsetAt(partition, Admin.LATEST),
         offset -> {
           var position = new CopyAdmin.Position(topic.topicId(), offset, -1);
           ByteBuffer bytes =

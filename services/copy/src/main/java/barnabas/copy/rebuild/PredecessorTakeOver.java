@@ -6,7 +6,6 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.client.Topology;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.WorkQueue;
@@ -68,8 +67,7 @@ public record PredecessorTakeOver(ObjectStore store, Endpoint target, Report rep
           .filter(each -> !Collections.disjoint(topics, each.image().topicsById().keySet()))
           .forEach(origins::add);
     }
-    boolean isRepeated =
-        id.equals(target.configs(ConfigAdmin.Resource.allBrokers()).get(Predecessors.OWNER_KEY));
+    boolean isRepeated = id.equals(target.clusterConfigs().get(Predecessors.OWNER_KEY));
     if (!force && !isRepeated) {
       WorkQueue.forEach(inherited, own -> requireAllInherited(store, own, predecessors));
       for (StoredCluster old : origins) {
@@ -110,19 +108,16 @@ public record PredecessorTakeOver(ObjectStore store, Endpoint target, Report rep
       RemoteLog old = NewestManifest.find(store, prefix);
       if (prefix.numberMax(store)
           > (old == null ? inheritedNumber(manifest, predecessor) : old.name().number())) {
-        throw new CopyFailure(
-            Cause.UNNAMED_OBJECTS,
-            "%s%d/ has objects that no manifest names: an upload was interrupted, or a manifest is missing"
-                .formatted(
-                    RemotePrefix.ofTopic(predecessor, own.id().topicId()), own.id().index()));
+        throw Cause.UNNAMED_OBJECTS.failure(
+            "%s%d/ has objects that no manifest names: an upload was interrupted, or a manifest is missing",
+            RemotePrefix.ofTopic(predecessor, own.id().topicId()), own.id().index());
       } else if (old != null
           && old.summary().bytes() > 0
           && old.manifest().endOffset() > manifest.startOffset()
           && inheritedNumber(manifest, predecessor) < old.name().number()) {
-        throw new CopyFailure(
-            Cause.CHANGED_PREDECESSOR,
-            "cluster %s has changed %s-%d since the rebuild, and may still run"
-                .formatted(predecessor, old.manifest().topic(), own.id().index()));
+        throw Cause.CHANGED_PREDECESSOR.failure(
+            "cluster %s has changed %s-%d since the rebuild, and may still run",
+            predecessor, old.manifest().topic(), own.id().index());
       }
     }
   }
@@ -141,10 +136,9 @@ public record PredecessorTakeOver(ObjectStore store, Endpoint target, Report rep
     for (RemoteTopics.Found topic : new RemoteTopics(store, old).find(_ -> {}, _ -> {}).values()) {
       for (RemoteTopics.Log log : topic.logs()) {
         if (log.damage() != null && topics.contains(topic.definition().topicId())) {
-          throw new CopyFailure(
-              Cause.UNNAMED_OBJECTS,
-              "the rebuild did not get all records of %s: %s"
-                  .formatted(topic.definition().name(), log.damage()));
+          throw Cause.UNNAMED_OBJECTS.failure(
+              "the rebuild did not get all records of %s: %s",
+              topic.definition().name(), log.damage());
         }
       }
     }

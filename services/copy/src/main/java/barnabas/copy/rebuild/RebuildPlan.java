@@ -97,13 +97,8 @@ public record RebuildPlan(
     }
     if (copies.get(StateFolder.SCHEMAS) instanceof StatePart schemas) {
       var topic =
-          new TopicDefinition(
-              InternalTopic.SCHEMAS,
-              schemas.topicId().toString(),
-              1,
-              -1,
-              new TreeMap<>(Map.of("cleanup.policy", "compact")),
-              new TreeMap<>());
+          new TopicDefinition(InternalTopic.SCHEMAS, schemas.topicId().toString(), 1)
+              .changed(InternalTopic.SCHEMAS, Map.of("cleanup.policy", "compact"));
       topics.putIfAbsent(
           topic.name(),
           new RemoteTopics.Found(topic, 0, 0, List.of(RemoteTopics.Log.empty(0, null))));
@@ -149,7 +144,7 @@ public record RebuildPlan(
       log.manifest().epochs().forEach(each -> starts.put(each.epoch(), each.startOffset()));
       partitions.add(
           new Manifest.StoredPartition(
-              log.startOffset(), log.endOffset(), -1, 0, 0, 0, 0, 0, 0, starts, List.of()));
+              log.startOffset(), log.endOffset(), -1, 0, 0, 0, 0, starts, List.of()));
     }
     return new Manifest.StoredTopic(topic.definition(), partitions);
   }

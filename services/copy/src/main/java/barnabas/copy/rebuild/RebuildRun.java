@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.records.Retention;
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.ConfigAdmin;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
@@ -51,8 +50,7 @@ public record RebuildRun(
     Topology cluster = target.describe();
     SortedMap<String, TopicDefinition> existing =
         topics.find(name -> InternalTopic.named(name) == null);
-    SortedMap<String, String> brokerConfigs =
-        target.configs(ConfigAdmin.Resource.broker(cluster.brokers().firstKey()));
+    SortedMap<String, String> brokerConfigs = target.brokerConfigs();
     check(cluster, existing);
     var settings = new SettingsRestore(target, plan.cluster().settings(), report);
     List<String> closed =
@@ -64,7 +62,7 @@ public record RebuildRun(
     boolean fills = closed.size() == existing.size();
     if (fills) {
       brokerConfigs.putAll(settings.settings().brokerConfigs());
-      brokerConfigs.putAll(target.configs(ConfigAdmin.Resource.allBrokers()));
+      brokerConfigs.putAll(target.clusterConfigs());
       var defaults = new Configs(ConfigCatalogue.load(), 0, brokerConfigs);
       List<String> unlimited =
           expired.topicsToKeep(plan.topics().keySet(), name -> hasExpired(name, defaults), report);
@@ -96,8 +94,7 @@ public record RebuildRun(
           "the running cluster has the stored one's id; start an empty cluster with another cluster.id");
     } else if (!others.isEmpty()) {
       throw new ToolFailure("the running cluster must be empty, but has " + Names.list(others));
-    } else if (existing.isEmpty()
-        && target.configs(ConfigAdmin.Resource.allBrokers()).containsKey(Predecessors.KEY)) {
+    } else if (existing.isEmpty() && target.clusterConfigs().containsKey(Predecessors.KEY)) {
       // A reused topic id could meet the folders and manifests of the deleted topic.
       throw new ToolFailure("the running cluster was rebuilt before; start a new one");
     }

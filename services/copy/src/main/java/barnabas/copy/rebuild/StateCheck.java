@@ -3,12 +3,11 @@ package barnabas.copy.rebuild;
 import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.ConfigAdmin;
+import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.copy.backup.Manifest;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
@@ -33,11 +32,7 @@ record StateCheck(ObjectStore store, Endpoint target, Topology cluster, Report r
   /// @return the ids of the predecessors
   List<String> require() throws IOException {
     List<String> predecessors =
-        target
-            .configs(ConfigAdmin.Resource.allBrokers())
-            .getOrDefault(Predecessors.KEY, "")
-            .lines()
-            .toList();
+        target.clusterConfigs().getOrDefault(Predecessors.KEY, "").lines().toList();
     if (predecessors.isEmpty()) {
       throw new ToolFailure(
           "there is nothing to take over: this cluster was not rebuilt from another one, and nothing shows that its store has another owner");
@@ -91,13 +86,10 @@ record StateCheck(ObjectStore store, Endpoint target, Topology cluster, Report r
   /// The end offset of the registry's topic; 0 if there is none.
   static long schemasEnd(Endpoint target, Topology cluster) {
     var partition = new TopicPartition(InternalTopic.SCHEMAS, 0);
-    return cluster.topic(partition.topic()) == null
-        ? 0
-        : target.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
+    return cluster.topic(partition.topic()) == null ? 0 : target.offsetAt(partition, Admin.LATEST);
   }
 
   private static ToolFailure notStored(String what) {
-    return new CopyFailure(
-        Cause.STATE_NOT_STORED, "this cluster has not stored %s yet".formatted(what));
+    return Cause.STATE_NOT_STORED.failure("this cluster has not stored %s yet", what);
   }
 }

@@ -6,6 +6,7 @@ import barnabas.copy.backup.Manifest;
 import barnabas.copy.backup.StoredGroups;
 import barnabas.copy.cluster.Cause;
 import barnabas.copy.cluster.CopyFailure;
+import barnabas.copy.log.Batches;
 import barnabas.copy.state.Settings;
 import barnabas.metadata.command.TopicSettings;
 import barnabas.metadata.config.InternalTopic;
@@ -13,7 +14,6 @@ import barnabas.metadata.image.ClusterImage;
 import barnabas.metadata.image.EventCodec;
 import barnabas.metadata.image.StoredImage;
 import barnabas.record.RecordBatch;
-import barnabas.record.RecordBatches;
 import barnabas.replica.remote.StateFolder;
 import barnabas.replica.schema.StatePart;
 import barnabas.world.ObjectStore;
@@ -77,10 +77,9 @@ public record StoredCluster(
     damaged.removeIf(
         each -> each.clusterId().equals(only.clusterId) && each.origin().equals(only.origin));
     if (!damaged.isEmpty()) {
-      throw new CopyFailure(
-          Cause.SEVERAL_CLUSTERS,
-          "the store has metadata of another cluster too: %s; unless it is put back, only %s can be rebuilt"
-              .formatted(damaged.getFirst().problem(), only.name()));
+      throw Cause.SEVERAL_CLUSTERS.failure(
+          "the store has metadata of another cluster too: %s; unless it is put back, only %s can be rebuilt",
+          damaged.getFirst().problem(), only.name());
     }
     return only;
   }
@@ -118,15 +117,13 @@ public record StoredCluster(
     return new StoredCluster(clusterId, origin, copy, StoredImage.of(pieces(copy)));
   }
 
-  /// The offset after the last batch of a copy of schemas.
+  /// The batches of a copy of schemas.
+  static List<RecordBatch> batches(StatePart copy) {
+    return pieces(copy).stream().flatMap(each -> Batches.in(each).stream()).toList();
+  }
+
   static long endOffset(StatePart copy) {
-    long end = 0;
-    for (ByteBuffer piece : pieces(copy)) {
-      for (RecordBatch batch : RecordBatches.in(piece)) {
-        end = batch.nextOffset();
-      }
-    }
-    return end;
+    return batches(copy).stream().mapToLong(RecordBatch::nextOffset).max().orElse(0);
   }
 
   /// @param copies see [#otherCopies]

@@ -1,13 +1,10 @@
 package barnabas.copy.standby;
 
-import static java.util.Objects.requireNonNull;
-
 import barnabas.admin.offsets.TransactionStates;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.client.Transactions;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.TopicDefinition;
@@ -26,7 +23,6 @@ record Closing(Site site) {
   private static final long GRACE_MS = 1_000;
 
   private static final long WAIT_MS_MAX = 60_000;
-  private static final long POLL_MS = 50;
 
   /// @throws ToolFailure if the cluster has transactions that could not end
   void check() {
@@ -34,8 +30,8 @@ record Closing(Site site) {
     Collection<TopicDefinition> topics = site.topics().values();
     Set<TopicPartition> pending = PartitionPromotion.pendingOf(topics);
     if (site.state().isPrimary() && !pending.isEmpty()) {
-      throw new CopyFailure(
-          Cause.PENDING_PARTITIONS, "the promotion has yet to finish " + Names.list(pending));
+      throw Cause.PENDING_PARTITIONS.failure(
+          "the promotion has yet to finish %s", Names.list(pending));
     }
     List<String> importing = TopicDefinition.importing(topics);
     if (!importing.isEmpty()) {
@@ -75,22 +71,13 @@ record Closing(Site site) {
   private void endTransactions(Claim claim) {
     Endpoint cluster = claim.endpoint();
     Map<TopicPartition, Long> open = claim.fence(site.topicsWithoutConfigs());
-    long beganMs = cluster.monotonicMs();
-    while (true) {
-      Map<TopicPartition, Long> stable = cluster.stableOffsets(open.keySet());
-      open.entrySet()
-          .removeIf(each -> requireNonNull(stable.get(each.getKey())) >= each.getValue());
-      long waitedMs = cluster.monotonicMs() - beganMs;
-      if (open.isEmpty()) {
-        return;
-      } else if (waitedMs > WAIT_MS_MAX) {
-        throw new CopyFailure(
-            Cause.OPEN_TRANSACTIONS,
-            "transactions do not end in %s".formatted(Names.list(open.keySet())));
-      } else if (waitedMs > GRACE_MS) {
-        abortAll(cluster);
+    long endMs = cluster.monotonicMs() + WAIT_MS_MAX;
+    for (Set<TopicPartition> left;
+        !(left = cluster.awaitStable(open, GRACE_MS)).isEmpty();
+        abortAll(cluster)) {
+      if (cluster.monotonicMs() > endMs) {
+        Cause.OPEN_TRANSACTIONS.requireNone(left, "transactions do not end in %s");
       }
-      cluster.pause(POLL_MS);
     }
   }
 

@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -232,11 +231,7 @@ final class Copier {
         if (covered.containsKey(topic)
             || (last == null && fault.result() == Comparison.Result.DIFFERENT)) {
           // Retention at the source may remove the evidence.
-          claim
-              .endpoint()
-              .configure(
-                  new TreeMap<>(
-                      Map.of(topic, new TreeMap<>(Map.of(StandbyState.DIVERGENCE, reason)))));
+          claim.endpoint().configure(topic, Map.of(StandbyState.DIVERGENCE, reason));
           throw claim.diverged(topic, reason);
         }
         claim.delete(List.of(copy));

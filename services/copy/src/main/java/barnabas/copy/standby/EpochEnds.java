@@ -2,14 +2,12 @@ package barnabas.copy.standby;
 
 import static java.util.Objects.requireNonNull;
 
-import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.wire.OffsetForLeaderEpochResponse.EpochEndOffset;
 import barnabas.wire.TakeStandbyPointResponse.PointPartition;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.SortedMap;
 
 /// The offsets at which the source's leader epochs end, where an unclean election or a recovery may
 /// have replaced records. One request serves all partitions. Owned by the copier's thread.
@@ -46,10 +44,7 @@ final class EpochEnds {
               asked.put(each, epoch);
             }
           });
-      source
-          .<SortedMap<TopicPartition, EpochEndOffset>>ask(
-              (one, reply) -> new CopyAdmin(one).epochEnds(asked, reply))
-          .forEach((each, end) -> known.put(key(each, epoch), end));
+      source.epochEnds(asked).forEach((each, end) -> known.put(key(each, epoch), end));
     }
     EpochEndOffset found = requireNonNull(known.get(key(partition, epoch)));
     // Without an end, the source has deleted all records of that epoch.

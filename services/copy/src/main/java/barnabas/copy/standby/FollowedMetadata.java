@@ -1,11 +1,8 @@
 package barnabas.copy.standby;
 
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.ConfigAdmin;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
-import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.cluster.TopicSelection;
 import barnabas.copy.state.Point;
@@ -73,12 +70,8 @@ final class FollowedMetadata {
             .map(Settings::principalOf)
             .filter(each -> !each.isEmpty())
             .collect(Collectors.toCollection(TreeSet::new));
-    if (!own.isEmpty()) {
-      throw new CopyFailure(
-          Cause.OWN_USERS,
-          "this cluster has passwords or ACLs of %s that the primary lacks"
-              .formatted(Names.list(own)));
-    }
+    Cause.OWN_USERS.requireNone(
+        own, "this cluster has passwords or ACLs of %s that the primary lacks");
   }
 
   static boolean selects(TopicSelection selection, String topic) {
@@ -190,8 +183,8 @@ final class FollowedMetadata {
           ? withoutUsers
           : new Points(cluster, true).peek("").metadata().settings();
     } catch (ToolFailure refused) {
-      throw new CopyFailure(
-          Cause.PASSWORDS_DENIED, "not copied: passwords; " + Endpoint.lastingRefusal(refused));
+      throw Cause.PASSWORDS_DENIED.failure(
+          "not copied: passwords; %s", Endpoint.lastingRefusal(refused));
     }
   }
 
@@ -199,9 +192,7 @@ final class FollowedMetadata {
       Endpoint standby, CopierOptions options, String principal) {
     Set<String> kept = options.keptPrincipals();
     kept.add(principal);
-    kept.addAll(
-        AccessPolicy.superUsers(
-            standby.configs(ConfigAdmin.Resource.broker(standby.describe().brokers().firstKey()))));
+    kept.addAll(AccessPolicy.superUsers(standby.brokerConfigs()));
     return each ->
         Settings.principalOf(each).isEmpty() || !kept.contains(Settings.principalOf(each));
   }

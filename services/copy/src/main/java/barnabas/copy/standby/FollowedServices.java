@@ -1,9 +1,7 @@
 package barnabas.copy.standby;
 
 import barnabas.admin.text.ToolFailure;
-import barnabas.client.ConfigAdmin;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.TopicSelection;
 import barnabas.metadata.config.ConfigResource;
@@ -32,7 +30,7 @@ record FollowedServices(Endpoint source, Endpoint standby) {
   void check(TopicSelection selection) {
     var _ = selectsConnect(selection);
     if (selectsSql(selection)) {
-      requireCheckpoints(source.configs(ConfigAdmin.Resource.allBrokers()).get(SQL_NODE));
+      requireCheckpoints(source.clusterConfigs().get(SQL_NODE));
     }
   }
 
@@ -66,12 +64,11 @@ record FollowedServices(Endpoint source, Endpoint standby) {
     if (sqlNode == null) {
       return;
     }
-    var broker = ConfigAdmin.Resource.broker(source.describe().brokers().firstKey());
-    if ("false".equalsIgnoreCase(source.configs(broker).get(REPLICATES_CHECKPOINTS))) {
-      throw new CopyFailure(
-          Cause.NO_CHECKPOINTS,
-          "SQL's queries could not resume, because the primary has %s=false"
-              .formatted(REPLICATES_CHECKPOINTS));
+
+    if ("false".equalsIgnoreCase(source.brokerConfigs().get(REPLICATES_CHECKPOINTS))) {
+      throw Cause.NO_CHECKPOINTS.failure(
+          "SQL's queries could not resume, because the primary has %s=false",
+          REPLICATES_CHECKPOINTS);
     }
   }
 

@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Interruption;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.cluster.TopicSelection;
+import barnabas.copy.cluster.Visibility;
 import barnabas.copy.state.DefaultAccess;
 import barnabas.copy.state.Point;
 import barnabas.copy.state.Points;
@@ -215,16 +215,13 @@ public final class Following implements AutoCloseable {
 
   private void checkNewStandby(StandbyState other, StandbyState.Source followed) {
     Set<String> own = site.topics().keySet();
-    if (!own.isEmpty()) {
-      throw new CopyFailure(
-          Cause.NOT_EMPTY,
-          "a new standby must have no topics, but this cluster has %s".formatted(Names.list(own)));
-    }
+    Cause.NOT_EMPTY.requireNone(own, "a new standby must have no topics, but this cluster has %s");
     Pairing.requirePrimary(other);
     TopicSelection selection = TopicSelection.parse(followed.selection());
-    source.requireVisible(
-        "the primary's user",
-        name -> FollowedMetadata.selects(selection, name) || FollowedGroups.replays(name));
+    new Visibility(source)
+        .require(
+            "the primary's user",
+            name -> FollowedMetadata.selects(selection, name) || FollowedGroups.replays(name));
     new FollowedServices(source, site.endpoint()).check(selection);
     FollowedMetadata.check(source, site.endpoint(), CopierOptions.parse(followed.options()));
     if (DefaultAccess.whyOpened(source, site.endpoint()) instanceof String reason) {

@@ -2,7 +2,6 @@ package barnabas.copy.standby;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.wire.ErrorCode;
@@ -54,8 +53,7 @@ final class Pairing {
 
   static void requireDistinct(StandbyState one, StandbyState other) {
     if (!one.id().isEmpty() && one.id().equals(other.id())) {
-      throw new CopyFailure(
-          Cause.SAME_CLUSTER, "both addresses name the same cluster, or clones of one");
+      throw Cause.SAME_CLUSTER.failure("both addresses name the same cluster, or clones of one");
     }
   }
 }

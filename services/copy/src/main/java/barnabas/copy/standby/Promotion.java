@@ -7,6 +7,7 @@ import barnabas.copy.cluster.Cause;
 import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.cluster.Visibility;
 import barnabas.copy.state.KeptGroups;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
@@ -45,7 +46,7 @@ public record Promotion(Site site, KeptGroups kept, boolean isForced, boolean is
   public Outcome run(StandbyState checked) {
     long aborts = 0;
     if (!checked.isPrimary()) {
-      site.endpoint().requireVisible("this user", Site::isCopied);
+      new Visibility(site.endpoint()).require("this user", Site::isCopied);
       if (checked.role() == Role.CLOSING) {
         // Its open transactions still have their coordinators.
         site.open(checked, 0);
@@ -152,10 +153,9 @@ public record Promotion(Site site, KeptGroups kept, boolean isForced, boolean is
             .updateGroups(claim, last.preview().groups());
     refused.keySet().removeIf(kept::has);
     if (!refused.isEmpty()) {
-      throw new CopyFailure(
-          Cause.REFUSED_OFFSETS,
-          "the groups %s refuse their offsets (%s)"
-              .formatted(Names.list(refused.keySet()), refused.firstEntry().getValue()));
+      throw Cause.REFUSED_OFFSETS.failure(
+          "the groups %s refuse their offsets (%s)",
+          Names.list(refused.keySet()), refused.firstEntry().getValue());
     }
     return changed.topics();
   }

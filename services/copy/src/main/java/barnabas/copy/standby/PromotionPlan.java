@@ -4,7 +4,6 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.copy.cluster.Cause;
 import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
-import barnabas.copy.cluster.Names;
 import barnabas.copy.state.GroupOffsets;
 import barnabas.copy.state.KeptGroups;
 import barnabas.metadata.image.StandbyState;
@@ -80,7 +79,7 @@ public record PromotionPlan(
     if (state.isPrimary()) {
       throw new ToolFailure(whyNoStandby(state));
     } else if (!isForced && !isStandby(state)) {
-      throw new CopyFailure(Cause.CLOSED, "a switch or a rejoin has closed this cluster");
+      throw Cause.CLOSED.failure("a switch or a rejoin has closed this cluster");
     } else if (!isForced && !fault.isEmpty()) {
       throw torn(fault);
     }
@@ -123,8 +122,7 @@ public record PromotionPlan(
         arrivedMs = nowMs.getAsLong();
       }
       if (times.size() > 2) {
-        throw new CopyFailure(
-            Cause.PRIMARY_ANSWERS,
+        throw Cause.PRIMARY_ANSWERS.failure(
             "the primary still answers the copier, and would go on accepting records");
       } else if (nowMs.getAsLong() - arrivedMs >= silenceMs) {
         return;
@@ -134,18 +132,13 @@ public record PromotionPlan(
   }
 
   static CopyFailure torn(String fault) {
-    return new CopyFailure(
-        Cause.NO_WHOLE_POINT, fault + ", so transactions may be torn and groups wrong");
+    return Cause.NO_WHOLE_POINT.failure("%s, so transactions may be torn and groups wrong", fault);
   }
 
   static void requireNotBusy(Collection<String> groups, KeptGroups kept) {
     List<String> busy = groups.stream().filter(each -> !kept.has(each)).toList();
-    if (!busy.isEmpty()) {
-      throw new CopyFailure(
-          Cause.BUSY_GROUPS,
-          "the groups %s have members here, and so can't get the source's offsets"
-              .formatted(Names.list(busy)));
-    }
+    Cause.BUSY_GROUPS.requireNone(
+        busy, "the groups %s have members here, and so can't get the source's offsets");
   }
 
   public static String whyNoStandby(StandbyState state) {

@@ -4,9 +4,9 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.StandbyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.cluster.TopicSelection;
+import barnabas.copy.cluster.Visibility;
 import barnabas.copy.log.Comparison;
 import barnabas.copy.log.Histories;
 import barnabas.copy.state.GroupOffsets;
@@ -114,8 +114,7 @@ public record Rejoin(Site site, Site source, String sourceAddress) {
     Pairing.requireDistinct(own, other);
     Pairing.requirePrimary(other);
     if (!Pairing.areRelated(own, other)) {
-      throw new CopyFailure(
-          Cause.UNRELATED_CLUSTERS, "neither cluster has been the standby of the other");
+      throw Cause.UNRELATED_CLUSTERS.failure("neither cluster has been the standby of the other");
     } else if (own.role() == Role.SWITCHING || own.role() == Role.PROMOTING) {
       throw new ToolFailure(
           "this cluster has the role %s; first finish or cancel that"
@@ -158,8 +157,8 @@ public record Rejoin(Site site, Site source, String sourceAddress) {
   private @Nullable LastPoint lastPoint(@Nullable Staging staging) {
     LastPoint last = staging == null ? null : LastPoint.of(site.endpoint(), staging, site::topics);
     if (last instanceof LastPoint.Damaged) {
-      throw new CopyFailure(
-          Cause.DAMAGED_POINT, last.fault() + ", and may have the only copy of some records");
+      throw Cause.DAMAGED_POINT.failure(
+          "%s, and may have the only copy of some records", last.fault());
     }
     return last;
   }
@@ -171,9 +170,8 @@ public record Rejoin(Site site, Site source, String sourceAddress) {
       @Nullable ToLongFunction<UnsentRecords> saver) {
     List<TopicDefinition> definitions = diverged.stream().map(TopicDivergence::topic).toList();
     if (saver == null) {
-      throw new CopyFailure(
-          Cause.STANDBY_DIVERGED,
-          "%s has records that the primary lacks".formatted(definitions.getFirst().name()));
+      throw Cause.STANDBY_DIVERGED.failure(
+          "%s has records that the primary lacks", definitions.getFirst().name());
     }
     Map<TopicPartition, Long> ends = claim.fence(definitions);
     LastPoint.openTransactions(last, claim.endpoint(), site.topics(), ends)
@@ -190,7 +188,7 @@ public record Rejoin(Site site, Site source, String sourceAddress) {
     SortedMap<String, TopicDefinition> own = site.topics();
     own.keySet().removeIf(name -> !selection.needs(name));
     // A topic that is only hidden must not count as deleted.
-    source.endpoint().requireVisible("the primary's user", own::containsKey);
+    new Visibility(source.endpoint()).require("the primary's user", own::containsKey);
     return TopicDivergence.of(
         new Histories.Side(site.endpoint(), own),
         new Histories.Side(source.endpoint(), source.topics()),

@@ -10,6 +10,7 @@ import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.cluster.Visibility;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.MinIsr;
 import barnabas.metadata.image.StandbyState;
@@ -88,7 +89,7 @@ public record Site(
   ///
   /// @throws ToolFailure unless this user sees all topics, and all partitions accept appends
   public void requireWritable() {
-    endpoint.requireVisible("this user", Site::isCopied);
+    new Visibility(endpoint).require("this user", Site::isCopied);
     SortedSet<TopicPartition> lacking = unwritable(endpoint);
     if (!lacking.isEmpty()) {
       throw new CopyFailure(
@@ -184,13 +185,7 @@ public record Site(
         .filter(topic -> isCopied(topic.name()))
         .map(
             topic ->
-                new TopicDefinition(
-                    topic.name(),
-                    topic.id().toString(),
-                    topic.partitions().size(),
-                    -1,
-                    new TreeMap<>(),
-                    new TreeMap<>()))
+                new TopicDefinition(topic.name(), topic.id().toString(), topic.partitions().size()))
         .toList();
   }
 

@@ -2,6 +2,7 @@ package barnabas.copy.standby;
 
 import static java.util.Objects.requireNonNull;
 
+import barnabas.client.Admin;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.BatchStream;
@@ -71,8 +72,8 @@ public final class SourceMarkers {
 
   private void scan(TopicDivergence topic, TopicPartition partition) {
     long commonEnd = topic.commonEnds().get(partition.partition());
-    long start = requireNonNull(source.startOffsets(List.of(partition)).get(partition));
-    long end = requireNonNull(source.endOffsets(List.of(partition)).get(partition));
+    long start = source.offsetAt(partition, Admin.EARLIEST);
+    long end = source.offsetAt(partition, Admin.LATEST);
     if (start > commonEnd) {
       report.note(
           "the source has deleted its records of %s since the promotion, so the saved records may repeat a transaction that it had committed"

@@ -2,8 +2,8 @@ package barnabas.copy.standby;
 
 import static java.util.Objects.requireNonNull;
 
-import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.text.ToolFailure;
+import barnabas.client.Admin;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
@@ -18,12 +18,12 @@ import barnabas.metadata.schema.StagedEntry;
 import barnabas.metadata.schema.StagedGroup;
 import barnabas.metadata.schema.StagedPoint;
 import barnabas.record.BatchBuilder;
-import barnabas.record.Record;
 import barnabas.record.RecordBatch;
 import barnabas.wire.CreateTopicsResponse.CreatableTopicResult;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Reader;
 import barnabas.wire.Writer;
+import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,7 +31,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -96,8 +95,7 @@ public final class Staging {
   /// For reading, while a copier may go on. Null if there is no such topic.
   public static @Nullable Staging toRead(Endpoint cluster) {
     return find(cluster) instanceof TopicDefinition topic
-        ? new Staging(
-            cluster, topic, requireNonNull(cluster.endOffsets(List.of(PARTITION)).get(PARTITION)))
+        ? new Staging(cluster, topic, cluster.offsetAt(PARTITION, Admin.LATEST))
         : null;
   }
 
@@ -111,12 +109,11 @@ public final class Staging {
     TopicDefinition topic = find(cluster);
     if (topic == null) {
       short replicas = (short) Math.min(REPLICAS, cluster.brokerCount());
-      cluster.<CreatableTopicResult>ask(
-          BlockingAdmin.unless(
-              List.of(ErrorCode.TOPIC_ALREADY_EXISTS),
-              CreatableTopicResult.DEFAULT,
-              (one, reply) ->
-                  one.createTopic(PARTITION.topic(), 1, replicas, new TreeMap<>(CONFIGS), reply)));
+      cluster.askUnless(
+          ErrorCode.TOPIC_ALREADY_EXISTS,
+          CreatableTopicResult.DEFAULT,
+          (one, reply) ->
+              one.createTopic(PARTITION.topic(), 1, replicas, new TreeMap<>(CONFIGS), reply));
       topic = find(cluster);
     }
     if (topic == null) {
@@ -175,7 +172,7 @@ public final class Staging {
   }
 
   private long startOffset() {
-    return requireNonNull(cluster.startOffsets(List.of(PARTITION)).get(PARTITION));
+    return cluster.offsetAt(PARTITION, Admin.EARLIEST);
   }
 
   private static @Nullable TopicDefinition find(Endpoint cluster) {
@@ -225,6 +222,7 @@ public final class Staging {
   Stored store(StagedPoint point, long usedProducerId) {
     flush();
     long offset = endOffset;
+    Invariant.ordered(point.firstOffset(), offset, "a point follows its entries", PARTITION);
     var batch =
         new BatchBuilder().producer(usedProducerId, (short) RecordBatch.NONE, RecordBatch.NONE);
     // Only points have timestamps, so the log's largest one is the time of the last point.
@@ -250,9 +248,7 @@ public final class Staging {
   /// Null if there is none.
   @Nullable Stored lastPoint() {
     // A later point may have the same time, or an earlier one if the copier's clock was set back.
-    SortedMap<TopicPartition, Long> newest =
-        cluster.ask((one, reply) -> one.listOffsets(Map.of(PARTITION, MAX_TIMESTAMP), reply));
-    long found = requireNonNull(newest.get(PARTITION));
+    long found = cluster.offsetAt(PARTITION, MAX_TIMESTAMP);
     List<Stored> last = new ArrayList<>();
     // A running copier may have stored that point since the end was read.
     read(
@@ -278,17 +274,12 @@ public final class Staging {
 
   private void read(long from, long until, BiConsumer<Long, StagedEntry> visitor) {
     var range = new BatchStream.Range(from, until, false);
-    var stream = new BatchStream(cluster, PARTITION, topic.topicId(), range);
-    try {
-      while (stream.record() instanceof Record record) {
-        visitor.accept(
-            record.offset(), StagedEntry.read(new Reader(requireNonNull(record.value()))));
-        stream.skipRecord();
-      }
-    } catch (BatchStream.Deleted _) {
-      throw new ToolFailure(
-          ErrorCode.OFFSET_NOT_AVAILABLE, "the copier has stored a newer point meanwhile");
-    }
+    new BatchStream(cluster, PARTITION, topic.topicId(), range)
+        .records()
+        .forEach(
+            each ->
+                visitor.accept(
+                    each.offset(), StagedEntry.read(new Reader(requireNonNull(each.value())))));
   }
 
   private void endBatch() {

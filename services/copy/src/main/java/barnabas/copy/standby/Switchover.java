@@ -65,7 +65,7 @@ public record Switchover(Site primary, Site standby, String standbyAddress, Kept
         || to.role() == Role.CLOSED
         || from.role() == Role.SWITCHING
         || from.role() == Role.PROMOTING) {
-      throw new CopyFailure(Cause.NO_PAIR, "the clusters are no primary and its standby");
+      throw Cause.NO_PAIR.failure("the clusters are no primary and its standby");
     } else if (from.isPrimary() && (to.isPrimary() || to.role() == Role.PROMOTING)) {
       throw new CopyFailure(Cause.PROMOTED_EARLY, PROMOTED_EARLY);
     }

@@ -47,8 +47,17 @@ public record AclCheck(boolean isWaived) {
     }
   }
 
+  /// The same for a source that is running.
+  public void require(Endpoint source, Endpoint target, Map<String, String> topics) {
+    require(
+        new SettingsAdmin(source).acls(denied -> refuse("the source's " + denied)), target, topics);
+    if (DefaultAccess.whyOpened(source, target) instanceof String reason) {
+      refuse(reason);
+    }
+  }
+
   /// Refuses for a reason, unless the option is given.
-  public void refuse(String reason) {
+  private void refuse(String reason) {
     if (!isWaived) {
       throw new CopyFailure(Cause.UNPROTECTED, reason);
     }

@@ -4,7 +4,8 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.client.ConfigAdmin;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
-import barnabas.wire.DescribeConfigsResponse.DescribeConfigsResult;
+import barnabas.wire.DescribeConfigsResponse;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Whether a cluster lets everyone use a resource that has no ACL. That is a broker config, which
@@ -48,17 +49,17 @@ public enum DefaultAccess {
   }
 
   static DefaultAccess of(Endpoint cluster) {
-    DescribeConfigsResult described;
+    List<DescribeConfigsResponse.DescribeConfigsResourceResult> configs;
     try {
-      var broker =
-          ConfigAdmin.Resource.broker(
-              cluster.describe().brokers().keySet().stream().findFirst().orElse(0));
-      described = cluster.ask((one, reply) -> one.configs().describe(broker, reply));
+      configs =
+          cluster.describe(
+              ConfigAdmin.Resource.broker(
+                  cluster.describe(List.of()).brokers().keySet().stream().findFirst().orElse(0)));
     } catch (ToolFailure refused) {
       return UNKNOWN;
     }
     DefaultAccess access = UNKNOWN;
-    for (var config : described.configs()) {
+    for (var config : configs) {
       if (config.name().equals("authorizer.class.name") && "".equals(config.value())) {
         return NO_AUTHORIZER;
       } else if (config.name().equals(KEY) && config.value() instanceof String value) {

@@ -3,7 +3,6 @@ package barnabas.copy.state;
 import barnabas.admin.records.Retention;
 import barnabas.admin.text.ToolFailure;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
 import barnabas.metadata.config.InternalTopic;
@@ -30,9 +29,8 @@ public record ExpiredRecords(boolean keeps, boolean allows) {
             .filter(name -> !allows && !InternalTopic.isOfService(name) && hasExpired.test(name))
             .toList();
     if (!expired.isEmpty() && !keeps) {
-      throw new CopyFailure(
-          Cause.EXPIRED_RECORDS,
-          "retention would at once delete old records of %s".formatted(Names.list(expired)));
+      throw Cause.EXPIRED_RECORDS.failure(
+          "retention would at once delete old records of %s", Names.list(expired));
     } else if (!expired.isEmpty()) {
       report.note(
           "to keep their old records, these topics get retention.ms=-1: " + Names.list(expired));

@@ -5,13 +5,13 @@ import static java.util.Objects.requireNonNull;
 import barnabas.admin.connection.Lookups;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.CommittedOffset;
-import barnabas.client.CopyAdmin;
 import barnabas.client.GroupAdmin;
 import barnabas.client.ShareAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
+import barnabas.copy.cluster.Visibility;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.ListGroupsResponse;
@@ -41,7 +41,9 @@ public record GroupOffsets(
       Endpoint cluster, Collection<TopicPartition> partitions, Report report) {
     Set<TopicPartition> wanted = new HashSet<>(partitions);
     List<GroupOffsets> all = new ArrayList<>();
-    if (!cluster.denied(List.of(InternalTopic.CONSUMER_OFFSETS.topicName())).isEmpty()) {
+    if (!new Visibility(cluster)
+        .denied(List.of(InternalTopic.CONSUMER_OFFSETS.topicName()))
+        .isEmpty()) {
       report.note(
           "the source's user may not describe __consumer_offsets, so a group is left out if its coordinator is offline or changes");
     }
@@ -166,8 +168,7 @@ public record GroupOffsets(
     Map<TopicPartition, Integer> epochsMax = new TreeMap<>();
     offsets.keySet().forEach(partition -> epochsMax.put(partition, Integer.MAX_VALUE));
     while (!isQueue && !epochsMax.isEmpty()) {
-      SortedMap<TopicPartition, EpochEndOffset> ends =
-          target.ask((one, reply) -> new CopyAdmin(one).epochEnds(epochsMax, reply));
+      SortedMap<TopicPartition, EpochEndOffset> ends = target.epochEnds(epochsMax);
       epochsMax.clear();
       ends.forEach(
           (partition, end) -> {

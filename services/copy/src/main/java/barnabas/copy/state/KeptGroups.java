@@ -2,8 +2,6 @@ package barnabas.copy.state;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
-import barnabas.copy.cluster.Names;
 import java.util.Collection;
 import java.util.List;
 
@@ -19,11 +17,7 @@ public record KeptGroups(List<String> groups) {
   /// @throws ToolFailure unless all these groups were named
   public void require(Collection<String> differing) {
     List<String> unnamed = differing.stream().filter(group -> !has(group)).toList();
-    if (!unnamed.isEmpty()) {
-      throw new CopyFailure(
-          Cause.OTHER_OFFSETS,
-          "the groups %s have other offsets here, so the topics stay closed"
-              .formatted(Names.list(unnamed)));
-    }
+    Cause.OTHER_OFFSETS.requireNone(
+        unnamed, "the groups %s have other offsets here, so the topics stay closed");
   }
 }

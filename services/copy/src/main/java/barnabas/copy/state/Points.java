@@ -3,7 +3,6 @@ package barnabas.copy.state;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.StandbyAdmin;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.metadata.config.ConfigResource;
@@ -59,8 +58,8 @@ public final class Points {
 
       throw refused.code() != ErrorCode.UNSUPPORTED_VERSION
           ? refused
-          : new CopyFailure(
-              Cause.EARLIER_RELEASE, cluster.label() + "a broker is not of Barnabas 0.6 or later");
+          : Cause.EARLIER_RELEASE.failure(
+              "%sa broker is not of Barnabas 0.6 or later", cluster.label());
     }
     if (response.settings() instanceof ByteBuffer changed) {
       read(changed, response);

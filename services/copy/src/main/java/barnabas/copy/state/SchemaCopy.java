@@ -1,14 +1,10 @@
 package barnabas.copy.state;
 
 import barnabas.admin.records.SchemaFraming;
-import barnabas.admin.text.ToolFailure;
-import barnabas.client.Topology;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
-import barnabas.copy.cluster.TopicDefinition;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.record.BoundedRecords;
 import barnabas.record.Record;
@@ -21,7 +17,6 @@ import barnabas.schemas.store.SchemaRecords;
 import barnabas.schemas.store.SchemaVersion;
 import barnabas.schemas.store.Subject;
 import barnabas.schemas.store.VersionKey;
-import barnabas.wire.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -51,11 +46,6 @@ public final class SchemaCopy {
     this.target = new SchemaTopic(target, report);
     this.merge = merge;
     this.report = report;
-  }
-
-  /// Applies a batch of `_schemas`.
-  public static void apply(SchemaRecords records, RecordBatch batch, Report report) {
-    records.apply(batch, _ -> report.note("_schemas has malformed records, which are skipped"));
   }
 
   /// Adds the subjects of some topics.
@@ -98,23 +88,6 @@ public final class SchemaCopy {
     return List.copyOf(notAdded);
   }
 
-  /// Whether the user may read the records and configs of a cluster's `_schemas`, if it sees one.
-  public static boolean isReadable(Endpoint cluster, Topology topology, Report report) {
-    try {
-      if (!TopicDefinition.of(cluster, topology, each -> each.name().equals(InternalTopic.SCHEMAS))
-          .isEmpty()) {
-        new SchemaTopic(cluster, report).read();
-      }
-      return true;
-    } catch (ToolFailure refused) {
-      if (refused.code() != ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
-        throw refused;
-      }
-      report.note("left out: schemas, since the user may not read _schemas");
-      return false;
-    }
-  }
-
   /// Warns that the source's schemas are not known, if the target has any.
   public synchronized void noteUncompared() {
     if (target.readIfAllowed().state().versions().count() > 0) {
@@ -126,9 +99,8 @@ public final class SchemaCopy {
   /// Refuses a copy whose schemas are not known, if the target has any.
   public synchronized void requireNoOthers(String cause) {
     if (target.readIfAllowed().state().versions().count() > 0) {
-      throw new CopyFailure(
-          Cause.UNKNOWN_SCHEMAS,
-          cause + ", so an id in a record may name another schema in this cluster's registry");
+      throw Cause.UNKNOWN_SCHEMAS.failure(
+          "%s, so an id in a record may name another schema in this cluster's registry", cause);
     }
   }
 
@@ -243,10 +215,7 @@ public final class SchemaCopy {
   }
 
   private static void refuse(List<String> conflicts) {
-    if (!conflicts.isEmpty()) {
-      throw new CopyFailure(
-          Cause.CONFLICTING_SCHEMAS,
-          "the schemas conflict with this cluster's registry: %s".formatted(Names.list(conflicts)));
-    }
+    Cause.CONFLICTING_SCHEMAS.requireNone(
+        conflicts, "the schemas conflict with this cluster's registry: %s");
   }
 }

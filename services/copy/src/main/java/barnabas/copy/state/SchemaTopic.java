@@ -1,19 +1,21 @@
 package barnabas.copy.state;
 
-import static java.util.Objects.requireNonNull;
-
 import barnabas.admin.text.ToolFailure;
+import barnabas.client.Admin;
 import barnabas.client.TopicPartition;
 import barnabas.client.Topology;
 import barnabas.copy.cluster.BatchStream;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
+import barnabas.copy.cluster.TopicDefinition;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.record.RecordBatch;
 import barnabas.schemas.store.SchemaRecords;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /// Follows a cluster's `_schemas`, which needs no running registry. Used by one thread at a time.
 public final class SchemaTopic {
@@ -32,10 +34,7 @@ public final class SchemaTopic {
 
   /// The present state; empty if there is no such topic.
   public SchemaRecords read() {
-    Topology.Topic topic =
-        cluster
-            .<Topology>ask((one, reply) -> one.describe(List.of(PARTITION.topic()), reply))
-            .topic(PARTITION.topic());
+    Topology.Topic topic = cluster.describe(List.of(PARTITION.topic())).topic(PARTITION.topic());
     if (topic == null || topic.error() == ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
       return new SchemaRecords();
     }
@@ -44,24 +43,20 @@ public final class SchemaTopic {
       records = new SchemaRecords();
       nextOffset = 0;
     }
-    long start = requireNonNull(cluster.startOffsets(List.of(PARTITION)).get(PARTITION));
-    long end = requireNonNull(cluster.endOffsets(List.of(PARTITION)).get(PARTITION));
-    var stream =
-        new BatchStream(
-            cluster,
-            PARTITION,
-            topicId,
-            new BatchStream.Range(Math.max(start, nextOffset), end, false));
-    try {
-      while (stream.wholeBatch() instanceof RecordBatch batch) {
-        SchemaCopy.apply(records, batch, report);
-        nextOffset = batch.nextOffset();
-        stream.skipBatch();
-      }
-    } catch (BatchStream.Deleted _) {
-      throw new ToolFailure(
-          ErrorCode.OFFSET_NOT_AVAILABLE, "records of _schemas were deleted while they were read");
-    }
+    var range =
+        new BatchStream.Range(
+            Math.max(cluster.offsetAt(PARTITION, Admin.EARLIEST), nextOffset),
+            cluster.offsetAt(PARTITION, Admin.LATEST),
+            false);
+    BatchStream.scan(
+        cluster,
+        new TopicDefinition(PARTITION.topic(), topicId.toString(), 1),
+        PARTITION,
+        range,
+        batch -> {
+          apply(records, batch, report);
+          nextOffset = batch.nextOffset();
+        });
     return records;
   }
 
@@ -83,5 +78,23 @@ public final class SchemaTopic {
       report.note("not copied or compared: schemas, since the user may not read _schemas");
       return new SchemaRecords();
     }
+  }
+
+  /// The registry that some batches of the topic give.
+  public static SchemaRecords of(Stream<RecordBatch> batches, Report report) {
+    var records = new SchemaRecords();
+    batches.forEach(batch -> apply(records, batch, report));
+    return records;
+  }
+
+  /// Whether the user may read the records of the topic.
+  public boolean isReadable() {
+    var isDenied = new AtomicBoolean();
+    readIfAllowed(() -> isDenied.set(true));
+    return !isDenied.get();
+  }
+
+  private static void apply(SchemaRecords records, RecordBatch batch, Report report) {
+    records.apply(batch, _ -> report.note("_schemas has malformed records, which are skipped"));
   }
 }

@@ -226,12 +226,10 @@ public final class TargetTopics {
   }
 
   private void setFormerIds(String topic, String config) {
-    SortedMap<String, @Nullable String> change = new TreeMap<>();
-    change.put(TopicSettings.FORMER_IDS, config);
     try {
-      alter(topic, change);
+      target.configure(topic, Map.of(TopicSettings.FORMER_IDS, config));
     } catch (ToolFailure refused) {
-      // Release 0.3 does not know the key.
+      // A cluster that is not finalized may not know the key.
       if (refused.code() != ErrorCode.UNSUPPORTED_VERSION
           && refused.code() != ErrorCode.INVALID_CONFIG) {
         throw refused;
@@ -248,7 +246,7 @@ public final class TargetTopics {
     if (topic.equals(InternalTopic.SCHEMAS)) {
       changes.put("schema.registry.writable", "true");
     }
-    alter(topic, changes);
+    target.configure(topic, changes);
   }
 
   /// The source's configs that are not in force in its copy.
@@ -312,7 +310,7 @@ public final class TargetTopics {
       String name = trialName(topic);
       try {
         target.<CreateTopicsResponse.CreatableTopicResult>ask(
-            (one, reply) -> new CopyAdmin(one).validateTopic(name, configs, reply));
+            (one, reply) -> one.validating().createTopic(name, 1, (short) 1, configs, reply));
         whyNotTiered = "";
       } catch (ToolFailure refused) {
         whyNotTiered = Endpoint.lastingRefusal(refused);
@@ -458,9 +456,5 @@ public final class TargetTopics {
       target.pause(POLL_MS);
     }
     throw new ToolFailure(ErrorCode.REQUEST_TIMED_OUT, "the created topics do not appear");
-  }
-
-  public void alter(String topic, SortedMap<String, @Nullable String> changes) {
-    target.configure(new TreeMap<>(Map.of(topic, changes)));
   }
 }

@@ -3,7 +3,6 @@ package barnabas.copy.topic;
 import barnabas.admin.connection.TransactionSender.Batch;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.topic.GroupMarks.Mark;
 import barnabas.copy.topic.SourceReader.Entry;
 import barnabas.record.BatchBuilder;
@@ -60,8 +59,7 @@ final class Chunks {
       for (int i = 0; i < offsets.length; i++) {
         TopicPartition partition = batches.get(i).partition();
         if (offsets[i] < ends.get(partition.partition())) {
-          throw new CopyFailure(
-              Cause.COPY_CHANGED, partition + " has lost records that were copied");
+          throw Cause.COPY_CHANGED.failure("%s has lost records that were copied", partition);
         }
         ends.set(partition.partition(), offsets[i] + batches.get(i).records().recordCount());
       }

@@ -4,10 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import barnabas.admin.text.ToolFailure;
 import barnabas.admin.text.Utf8;
+import barnabas.client.Admin;
 import barnabas.client.ProducerRecord;
 import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.BatchStream;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
@@ -52,29 +53,26 @@ record CopyProgress(
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
-  private static final int POLL_MS = 100;
+  private static final int NOTE_MS = 2_000;
 
   /// The stored values whose keys begin with a prefix.
   static SortedMap<String, String> read(
       Endpoint cluster, TopicDefinition topic, String prefix, Report report) {
-    List<TopicPartition> partition = List.of(PARTITION);
-    long end = cluster.endOffsets(partition).firstEntry().getValue();
+    long end = cluster.offsetAt(PARTITION, Admin.LATEST);
     // The last commit of this copy may lie behind the open transaction of another.
-    for (int waitedMs = 0;
-        cluster.stableOffsets(partition).firstEntry().getValue() < end;
-        waitedMs += POLL_MS) {
-      if (waitedMs > 2 * TRANSACTION_MS_MAX) {
-        throw new CopyFailure(Cause.COPY_STOPPED, "a transaction stays open in " + TOPIC);
-      } else if (waitedMs == 20 * POLL_MS) {
-        report.note("waiting up to a minute for the transaction of an interrupted copy");
-      }
-      cluster.pause(POLL_MS);
+    if (!cluster.awaitStable(Map.of(PARTITION, end), NOTE_MS).isEmpty()) {
+      report.note("waiting up to a minute for the transaction of an interrupted copy");
+      Cause.COPY_STOPPED.requireNone(
+          cluster.awaitStable(Map.of(PARTITION, end), 2 * TRANSACTION_MS_MAX),
+          "a transaction stays open in %s");
     }
-    long start = cluster.startOffsets(partition).firstEntry().getValue();
     SortedMap<String, String> values = new TreeMap<>();
-    new SourceReader(cluster, topic, CopyRange.ALL, false, List.of(start), List.of(end))
-        .entries()
-        .map(SourceReader.Entry::record)
+    new BatchStream(
+            cluster,
+            PARTITION,
+            topic.topicId(),
+            new BatchStream.Range(cluster.offsetAt(PARTITION, Admin.EARLIEST), end, true))
+        .records()
         .filter(record -> text(record.key()).startsWith(prefix))
         .forEach(record -> values.put(text(record.key()), text(record.value())));
     values.values().removeIf(String::isEmpty);

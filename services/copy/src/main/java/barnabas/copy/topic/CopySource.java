@@ -3,10 +3,9 @@ package barnabas.copy.topic;
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
+import barnabas.copy.cluster.BatchStream;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
-import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.topic.CopyRequest.Waiver;
 import barnabas.record.Record;
@@ -15,15 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// The topic that is copied, and the offsets between which a run reads it.
 record CopySource(Endpoint cluster, TopicDefinition topic, CopyRequest request) {
   private static final int SAMPLE_OFFSETS = 200;
   private static final int TRANSACTION_WAIT_MS = 10_000;
-  private static final int POLL_MS = 100;
 
   SourceReader reader(CopyRange range, boolean merges, List<Long> starts, List<Long> ends) {
     return new SourceReader(cluster, topic, range, merges, starts, ends);
@@ -56,15 +54,11 @@ record CopySource(Endpoint cluster, TopicDefinition topic, CopyRequest request) 
             && range.until().value() > end
             && !range.until().equals(CopyRange.ALL.until())
             && Times.isTime(range.until().value()))) {
-      throw new CopyFailure(Cause.COPY_BEYOND_END, "the range goes beyond the end offset " + end);
+      throw Cause.COPY_BEYOND_END.failure("the range goes beyond the end offset %s", end);
     } else if (!range.since().isTime()) {
       return each(index -> Math.max(starts.get(index), since));
     }
-    Map<TopicPartition, Long> times = new TreeMap<>();
-    topic.partitions().forEach(partition -> times.put(partition, since));
-    SortedMap<TopicPartition, Long> found =
-        cluster.ask((one, reply) -> one.listOffsets(times, reply));
-    List<Long> nearby = List.copyOf(found.values());
+    List<Long> nearby = List.copyOf(cluster.offsetsAt(topic.partitions(), since).values());
     return each(
         index ->
             nearby.get(index) < 0
@@ -74,23 +68,27 @@ record CopySource(Endpoint cluster, TopicDefinition topic, CopyRequest request) 
 
   /// Where this run ends. A transaction that is open now gets some time to end.
   List<Long> endOffsets(CopyRange range) {
-    List<Long> present = List.copyOf(cluster.endOffsets(topic.partitions()).values());
-    List<Long> ends = each(index -> range.end(index, present.get(index)));
-    for (int waitedMs = 0; ; waitedMs += POLL_MS) {
-      List<Long> stable = stableOffsets();
-      List<TopicPartition> open =
-          topic.partitions().stream()
-              .filter(each -> stable.get(each.partition()) < ends.get(each.partition()))
-              .toList();
-      if (open.isEmpty() || request.waives(Waiver.OPEN_TRANSACTIONS)) {
-        return each(index -> Math.min(stable.get(index), ends.get(index)));
-      } else if (waitedMs >= TRANSACTION_WAIT_MS) {
-        throw new CopyFailure(
-            Cause.COPY_OPEN_TRANSACTION,
-            "an open transaction holds back records of " + Names.list(open));
-      }
-      cluster.pause(POLL_MS);
+    SortedMap<TopicPartition, Long> ends = cluster.endOffsets(topic.partitions());
+    ends.replaceAll((partition, end) -> range.end(partition.partition(), end));
+    if (!request.waives(Waiver.OPEN_TRANSACTIONS)) {
+      Cause.COPY_OPEN_TRANSACTION.requireNone(
+          cluster.awaitStable(ends, TRANSACTION_WAIT_MS),
+          "an open transaction holds back records of %s");
     }
+    cluster
+        .stableOffsets(ends.keySet())
+        .forEach((partition, stable) -> ends.merge(partition, stable, Math::min));
+    return List.copyOf(ends.values());
+  }
+
+  /// The committed records of one partition.
+  Stream<Record> records(int partition, long from, long until) {
+    return new BatchStream(
+            cluster,
+            topic.partitions().get(partition),
+            topic.topicId(),
+            new BatchStream.Range(from, until, true))
+        .records();
   }
 
   /// Where a run continues after an earlier one.
@@ -104,16 +102,15 @@ record CopySource(Endpoint cluster, TopicDefinition topic, CopyRequest request) 
       long position = progress.positions().get(index);
       boolean hasBegun = position > progress.starts().get(index);
       if (hasBegun && position > present.getOrDefault(partition, 0L)) {
-        throw new CopyFailure(Cause.COPY_CHANGED, partition + " has lost records that were copied");
+        throw Cause.COPY_CHANGED.failure("%s has lost records that were copied", partition);
       }
       // Without its tombstone, a key that was copied would stay in the target.
       long lostOffset =
           Math.max(starts.get(index), hasBegun ? purged.getOrDefault(partition, 0L) : 0);
       if (position < Math.min(lostOffset, ends.get(index)) && !request.waives(Waiver.GAPS)) {
-        throw new CopyFailure(
-            Cause.COPY_GAP,
-            "%s has deleted records or tombstones from offset %d on, which are not copied yet"
-                .formatted(partition, position));
+        throw Cause.COPY_GAP.failure(
+            "%s has deleted records or tombstones from offset %d on, which are not copied yet",
+            partition, position);
       }
     }
     return each(index -> Math.max(progress.positions().get(index), starts.get(index)));
@@ -129,11 +126,7 @@ record CopySource(Endpoint cluster, TopicDefinition topic, CopyRequest request) 
 
   /// A broker's search by time also finds transaction markers, which older records may follow.
   private long firstSince(long timeMs, int partition, long from, long end) {
-    SourceReader reader =
-        reader(CopyRange.ALL, false, each(_ -> from), each(index -> index == partition ? end : 0));
-    return reader
-        .entries()
-        .map(SourceReader.Entry::record)
+    return records(partition, from, end)
         .filter(record -> record.timestampMs() >= timeMs)
         .mapToLong(Record::offset)
         .findFirst()

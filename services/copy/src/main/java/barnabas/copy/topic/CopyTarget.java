@@ -2,12 +2,9 @@ package barnabas.copy.topic;
 
 import static java.util.Objects.requireNonNull;
 
-import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.records.Retention;
 import barnabas.admin.text.Counts;
-import barnabas.client.Admin;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
@@ -69,10 +66,8 @@ final class CopyTarget {
   /// Refuses a topic that is not as requested, or that would replace the timestamps.
   void requireSuitable() {
     if (request.partitions() > 0 && request.partitions() != topic.partitionCount()) {
-      throw new CopyFailure(
-          Cause.COPY_OTHER_TARGET,
-          "%s exists with %s"
-              .formatted(topic.name(), Counts.of(topic.partitionCount(), "partition")));
+      throw Cause.COPY_OTHER_TARGET.failure(
+          "%s exists with %s", topic.name(), Counts.of(topic.partitionCount(), "partition"));
     }
     new TreeMap<>(request.configs())
         .forEach(
@@ -83,14 +78,13 @@ final class CopyTarget {
                       ? known.normalized(value)
                       : value;
               if (!topic.config(key).equals(value) && !topic.config(key).equals(described)) {
-                throw new CopyFailure(
-                    Cause.COPY_OTHER_TARGET,
-                    "%s exists without %s=%s".formatted(topic.name(), key, value));
+                throw Cause.COPY_OTHER_TARGET.failure(
+                    "%s exists without %s=%s", topic.name(), key, value);
               }
             });
     if (topic.config("message.timestamp.type").equals("LogAppendTime")) {
-      throw new CopyFailure(
-          Cause.COPY_APPEND_TIME, topic.name() + " would replace the records' timestamps");
+      throw Cause.COPY_APPEND_TIME.failure(
+          "%s would replace the records' timestamps", topic.name());
     }
   }
 
@@ -113,10 +107,9 @@ final class CopyTarget {
     if (lifted.isEmpty() || request.expired().allows()) {
       return;
     } else if (!request.expired().keeps()) {
-      throw new CopyFailure(
-          Cause.COPY_EXPIRED,
-          "the %s of %s would delete records that %s has"
-              .formatted(String.join(" and ", lifted.keySet()), topic.name(), source.name()));
+      throw Cause.COPY_EXPIRED.failure(
+          "the %s of %s would delete records that %s has",
+          String.join(" and ", lifted.keySet()), topic.name(), source.name());
     }
     change(lifted, "to keep all records", isDryRun);
   }
@@ -162,8 +155,8 @@ final class CopyTarget {
   void create() {
     if (find(CopyProgress.TOPIC) == null) {
       create(
-          new TopicDefinition(
-              CopyProgress.TOPIC, "", 1, -1, new TreeMap<>(CopyProgress.CONFIGS), new TreeMap<>()));
+          new TopicDefinition(CopyProgress.TOPIC, "", 1)
+              .changed(CopyProgress.TOPIC, CopyProgress.CONFIGS));
     }
     if (!exists()) {
       topic = create(topic);
@@ -180,17 +173,16 @@ final class CopyTarget {
 
   private TopicDefinition create(TopicDefinition wanted) {
     // Another run may be creating it too.
-    cluster.ask(
-        BlockingAdmin.<Admin, CreatableTopicResult>unless(
-            List.of(ErrorCode.TOPIC_ALREADY_EXISTS),
-            CreatableTopicResult.DEFAULT,
-            (one, reply) ->
-                one.createTopic(
-                    wanted.name(),
-                    wanted.partitionCount(),
-                    (short) wanted.replicationFactor(),
-                    wanted.configs(),
-                    reply)));
+    cluster.askUnless(
+        ErrorCode.TOPIC_ALREADY_EXISTS,
+        CreatableTopicResult.DEFAULT,
+        (one, reply) ->
+            one.createTopic(
+                wanted.name(),
+                wanted.partitionCount(),
+                (short) wanted.replicationFactor(),
+                wanted.configs(),
+                reply));
     return requireNonNull(topics.awaitCreated(Map.of(wanted.name(), wanted)).get(wanted.name()));
   }
 
@@ -198,7 +190,7 @@ final class CopyTarget {
   private TopicDefinition plan() {
     String name = request.target();
     int partitions = request.partitions() > 0 ? request.partitions() : source.partitionCount();
-    int replicas = topics.replicationFactorOf(source, cluster.describe().brokers().size());
+    int replicas = topics.replicationFactorOf(source, cluster.brokerCount());
     SortedMap<String, String> configs = topics.initialConfigs(source.changed(name, Map.of()));
     configs.keySet().removeAll(REQUESTS);
     configs.putAll(request.configs());
@@ -222,7 +214,7 @@ final class CopyTarget {
 
   private void change(SortedMap<String, String> configs, String purpose, boolean isDryRun) {
     if (exists() && !isDryRun) {
-      topics.alter(topic.name(), new TreeMap<String, @Nullable String>(configs));
+      cluster.configure(topic.name(), configs);
     }
     topic = topic.changed(topic.name(), configs);
     configs.forEach(

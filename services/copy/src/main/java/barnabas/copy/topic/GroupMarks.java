@@ -6,9 +6,7 @@ import barnabas.copy.cluster.BatchStream;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
-import barnabas.copy.state.GroupChange;
 import barnabas.copy.state.GroupOffsets;
-import barnabas.copy.state.GroupUpdates;
 import barnabas.metadata.config.InternalTopic;
 import barnabas.record.Record;
 import barnabas.world.Invariant;
@@ -109,9 +107,7 @@ record GroupMarks(CopySource source, Endpoint target, TopicDefinition topic, Rep
               }
             });
     return changes.isEmpty()
-        || new GroupUpdates(target, Set.of())
-            .apply(List.of(new GroupChange(new GroupOffsets(group, mark.isQueue, changes))), report)
-            .isEmpty();
+        || new GroupOffsets(group, mark.isQueue, changes).commitTo(target, report);
   }
 
   /// The marks for positions among the copied records.
@@ -134,12 +130,9 @@ record GroupMarks(CopySource source, Endpoint target, TopicDefinition topic, Rep
       }
       Set<Integer> reached = new HashSet<>();
       source
-          .reader(
-              progress.range(),
-              false,
-              source.each(_ -> from),
-              source.each(each -> each == partition ? until : 0))
-          .entries()
+          .records(partition, from, until)
+          .filter(progress.range()::admits)
+          .map(record -> new SourceReader.Entry(partition, record))
           .filter(entry -> reached.add(progress.placement().partition(entry, count)))
           .limit(progress.placement() == Placement.SOURCE ? 1 : count)
           .forEach(

@@ -7,7 +7,6 @@ import barnabas.auth.Bytes;
 import barnabas.client.CopyAdmin;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.Cause;
-import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.record.Compression;
@@ -121,10 +120,9 @@ final class SourceReader {
     for (int turn = 0, silentMs = 0; waiting > 0 && (merges || ready.isEmpty()); turn++) {
       silentMs = fetch(turn) ? 0 : silentMs + FETCH_WAIT_MS;
       if (silentMs > SILENCE_MS_MAX) {
-        throw new CopyFailure(
-            Cause.COPY_STOPPED,
-            topic.name()
-                + " can't be read on: remote storage is slow, or a partition was truncated");
+        throw Cause.COPY_STOPPED.failure(
+            "%s can't be read on: remote storage is slow, or a partition was truncated",
+            topic.name());
       }
     }
   }
@@ -145,9 +143,8 @@ final class SourceReader {
     for (var each : source.fetch(wanted, limits).entrySet()) {
       Part part = parts.get(each.getKey().partition());
       if (each.getValue().isOutOfRange()) {
-        throw new CopyFailure(
-            Cause.COPY_STOPPED,
-            "%s no longer has offset %d".formatted(each.getKey(), part.fetchOffset));
+        throw Cause.COPY_STOPPED.failure(
+            "%s no longer has offset %d", each.getKey(), part.fetchOffset);
       }
       var fetched = CheckedBatches.of(each.getKey(), part.fetchOffset, each.getValue());
       for (RecordBatch batch : fetched.visible()) {

@@ -13,15 +13,11 @@ import barnabas.client.Topology;
 import barnabas.copy.cluster.Cause;
 import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
-import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
-import barnabas.copy.state.AclCheck;
-import barnabas.copy.state.DefaultAccess;
 import barnabas.copy.state.RegistryWriter;
 import barnabas.copy.state.SchemaCopy;
 import barnabas.copy.state.SchemaTopic;
-import barnabas.copy.state.SettingsAdmin;
 import barnabas.copy.topic.Chunks.Chunk;
 import barnabas.copy.topic.CopyRequest.Waiver;
 import barnabas.copy.topic.GroupMarks.Mark;
@@ -85,7 +81,7 @@ public final class TopicCopy {
       CopyRequest request,
       Report report,
       int chunkBytes) {
-    Topology described = from.ask((one, reply) -> one.describe(List.of(request.source()), reply));
+    Topology described = from.describe(List.of(request.source()));
     if (MissingTopics.isAbsent(described, request.source())) {
       throw MissingTopics.missing(from.describe().topics().keySet(), request.source());
     }
@@ -134,17 +130,15 @@ public final class TopicCopy {
     } catch (ToolFailure failure) {
       if (failure.code() == ErrorCode.PRODUCER_FENCED
           || failure.code() == ErrorCode.INVALID_PRODUCER_EPOCH) {
-        throw new CopyFailure(
-            Cause.COPY_STOPPED,
-            "another run copies into %s, or a transaction has timed out"
-                .formatted(request.target()));
+        throw Cause.COPY_STOPPED.failure(
+            "another run copies into %s, or a transaction has timed out", request.target());
       }
       throw failure;
     }
   }
 
   private void requireSafe() {
-    Endpoint from = source.cluster();
+
     if (request.source().equals(request.target())
         && source.topic().id().equals(target.topic().id())) {
       throw new ToolFailure("the source and the target are the same topic");
@@ -153,14 +147,7 @@ public final class TopicCopy {
       throw new ToolFailure(request.target() + " is an internal topic");
     }
     target.requireSuitable();
-    AclCheck acls = request.acls();
-    acls.require(
-        new SettingsAdmin(from).acls(acls::refuse),
-        cluster,
-        Map.of(request.target(), request.source()));
-    if (!from.equals(cluster) && DefaultAccess.whyOpened(from, cluster) instanceof String reason) {
-      acls.refuse(reason);
-    }
+    request.acls().require(source.cluster(), cluster, Map.of(request.target(), request.source()));
   }
 
   private void beginSchemas(boolean isDryRun) {
@@ -192,10 +179,10 @@ public final class TopicCopy {
         stored.get(key()) instanceof String json ? CopyProgress.parse(json) : first();
     if (progress.starts().size() != source.topic().partitionCount()
         || progress.targetEnds().size() != topic.partitionCount()) {
-      throw new CopyFailure(Cause.COPY_CHANGED, "partitions were added since the copy began");
+      throw Cause.COPY_CHANGED.failure("partitions were added since the copy began");
     } else if (request.placement() != null && request.placement() != progress.placement()) {
-      throw new CopyFailure(
-          Cause.COPY_CHANGED, "the copy began with the partitioner " + name(progress.placement()));
+      throw Cause.COPY_CHANGED.failure(
+          "the copy began with the partitioner %s", name(progress.placement()));
     }
     if (target.exists() && target.hasRecordsFrom(progress.targetEnds())) {
       if (!request.waives(Waiver.APPEND)) {
@@ -224,10 +211,9 @@ public final class TopicCopy {
                   .placement()
                   .orElseThrow(
                       () ->
-                          new CopyFailure(
-                              Cause.COPY_PARTITIONER,
-                              "neither murmur2 nor crc32 has placed the newest keys of "
-                                  + request.source()));
+                          Cause.COPY_PARTITIONER.failure(
+                              "neither murmur2 nor crc32 has placed the newest keys of %s",
+                              request.source()));
     }
     List<Long> starts = source.firstOffsets(request.range());
     return new CopyProgress(
@@ -324,11 +310,8 @@ public final class TopicCopy {
     if (!groups.equals(progress.groups())) {
       store(sender, progress.with(groups));
     }
-    if (!left.isEmpty()) {
-      throw new CopyFailure(
-          Cause.COPY_GROUPS,
-          "the records are copied, but these groups are not moved: " + Names.list(left));
-    }
+    Cause.COPY_GROUPS.requireNone(
+        left, "the records are copied, but these groups are not moved: %s");
   }
 
   private Chunks chunks(Plan plan, Consumer<RecordBatch> observer) {
