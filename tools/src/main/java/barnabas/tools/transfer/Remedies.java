@@ -28,7 +28,8 @@ public final class Remedies {
       case UNAVAILABLE_PARTITIONS -> "'./barnabas cluster' says what to do";
       case DAMAGED_POINT ->
           "to give those up, run './barnabas standby promote --force' here, and rejoin with --undo-promotion";
-      case REFUSED_SETTINGS -> "remove the cause and run this command again, or give --force";
+      case REFUSED_SETTINGS -> "remove the cause first";
+      case REFUSED_TOPICS -> "remove the cause and run this command again, or give --force";
       case REFUSED_OFFSETS ->
           "remove the cause or name them with --keep-offsets, and run this command again";
       case CLOSED -> "finish or cancel that. If the other cluster is lost, --force opens this one";

@@ -161,6 +161,38 @@ class FollowCommandTest extends StandbyFixture {
   }
 
   @Test
+  void aCopyThatStaysTieredFollowsAShorterRetention() {
+    east.run(
+            "topics create history --config remote.storage.enable=true --config local.retention.ms=86400000")
+        .done();
+    copyTo(west);
+
+    east.run(
+            "topics alter history --force --config remote.storage.enable=false --config remote.log.delete.on.disable=true --config retention.ms=3600000")
+        .done();
+    copyTo(west);
+
+    assertThat(new Site(west.endpoint(), null, "", null).topics().get("history").configs())
+        .containsEntry("retention.ms", "3600000")
+        .containsEntry(TierConfigs.ENABLE, "true");
+  }
+
+  @Test
+  void aSwitchDoesNotBeginWhileTheStandbyRefusesASetting() throws Exception {
+    try (var open = new TestCluster(folder.resolve("open"), 1, Map.of())) {
+      east.produce("orders", "a:1");
+      open.run("standby follow --once --from " + east.address).done();
+      east.run("acls add --user alice --role producer --topic orders").done();
+
+      assertThat(open.run("standby switch --execute --from " + east.address).err())
+          .contains("not copied: ACLs");
+
+      east.produce("orders", "b:2");
+      assertThat(open.run("standby status").out()).contains("role:       standby");
+    }
+  }
+
+  @Test
   void aTieredTopicContinuesAtTheLeaderEpochsOfARecoveredSource() {
     east.run(
             "topics create history --config remote.storage.enable=true --config local.retention.bytes=0")

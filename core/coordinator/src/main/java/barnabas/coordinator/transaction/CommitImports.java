@@ -36,7 +36,7 @@ record CommitImports(TransactionContext context, IdExpiry expiry) {
       }
     }
     if (hasNewId && context.stored().isFullOfIds()) {
-      expiry.makeSpace();
+      expiry.makeSpaceOnStandby();
     }
     return (!hasNewId || context.stored().hasSpaceForId()) && append(events)
         ? ErrorCode.NONE

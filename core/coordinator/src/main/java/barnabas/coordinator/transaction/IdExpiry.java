@@ -41,8 +41,16 @@ final class IdExpiry {
 
   /// Expires some of the least recently used ids early.
   void makeSpace() {
-    int removed =
-        remove(all().takeWhile(unusedFor(Math.min(KEPT_MS_MIN, settings.idExpirationMs()))));
+    makeSpace(unusedFor(Math.min(KEPT_MS_MIN, settings.idExpirationMs())));
+  }
+
+  /// The same however recent they are. A standby that refused ids would store no more points.
+  void makeSpaceOnStandby() {
+    makeSpace(_ -> true);
+  }
+
+  private void makeSpace(Predicate<Map.Entry<String, Transaction>> mayExpire) {
+    int removed = remove(all().takeWhile(mayExpire));
     if (removed > 0) {
       LOG.info(
           "{}: transactional ids expired early to free memory for new ones: {}",

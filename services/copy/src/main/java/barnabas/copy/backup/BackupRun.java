@@ -58,6 +58,11 @@ public final class BackupRun {
   private static final long CHECKPOINT_MS = 30_000;
   private static final long RETRY_MS = 200;
   private static final long STALLED_MS_MAX = 120_000;
+
+  /// Rounds that are no shorter than the one before, since the cluster writes faster than the
+  /// backup reads.
+  private static final int LONG_ROUNDS_MAX = 10;
+
   private static final int PAUSE_MS = 30_000;
   private static final long RENEWAL_MS = 2_000;
 
@@ -149,17 +154,24 @@ public final class BackupRun {
 
   private Manifest copyUntilWhole(Succession.Start start, Predicate<String> wanted) {
     long progressMs = cluster.monotonicMs();
+    long lastBytes = Long.MAX_VALUE;
+    int longRounds = 0;
     try (Progress display = report.progress()) {
       while (true) {
         long before = readBytes();
         try {
           return round(start, wanted, display);
         } catch (Interruption obstacle) {
-          progressMs = readBytes() > before ? cluster.monotonicMs() : progressMs;
-          if (cluster.monotonicMs() - progressMs > STALLED_MS_MAX) {
+          long bytes = readBytes() - before;
+          if (bytes > 0) {
+            progressMs = cluster.monotonicMs();
+            longRounds += bytes < lastBytes ? 0 : 1;
+            lastBytes = bytes;
+          }
+          if (longRounds > LONG_ROUNDS_MAX || cluster.monotonicMs() - progressMs > STALLED_MS_MAX) {
             throw obstacle;
           }
-          cluster.pause(readBytes() > before ? 1 : RETRY_MS);
+          cluster.pause(bytes > 0 ? 1 : RETRY_MS);
         }
       }
     }

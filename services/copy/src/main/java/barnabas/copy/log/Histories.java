@@ -80,20 +80,35 @@ public final class Histories {
   /// which a few fetches show for many partitions.
   public static Map<TopicPartition, Comparison> compare(
       Side source, Side copy, Map<TopicPartition, Tail> tails) {
-    Map<TopicPartition, List<Long>> there = lastBatches(source, tails);
-    Map<TopicPartition, List<Long>> here = lastBatches(copy, tails);
+    Map<TopicPartition, LastBatch> there = lastBatches(source, tails);
+    Map<TopicPartition, LastBatch> here = lastBatches(copy, tails);
     Map<TopicPartition, Comparison> all = new TreeMap<>();
+    Map<TopicPartition, Tail> shorter = new TreeMap<>();
     List<TopicPartition> rest = new ArrayList<>();
     tails.forEach(
         (partition, tail) -> {
-          if (tail.end <= tail.provenEnd
-              || (here.containsKey(partition)
-                  && here.get(partition).equals(there.get(partition)))) {
+          LastBatch own = here.get(partition);
+          LastBatch other = there.get(partition);
+          if (own != null && other != null && own.isEmpty && other.isEmpty) {
+            // A search backwards through the gap of a promotion would read the whole log.
+            shorter.put(
+                partition, new Tail(tail.provenEnd, Math.max(own.baseOffset, other.baseOffset)));
+          } else if (tail.end <= tail.provenEnd || (own != null && own.equals(other))) {
             all.put(partition, Comparison.equal(tail.end));
           } else {
             rest.add(partition);
           }
         });
+    if (!shorter.isEmpty()) {
+      compare(source, copy, shorter)
+          .forEach(
+              (partition, each) ->
+                  all.put(
+                      partition,
+                      each.isEqual()
+                          ? Comparison.equal(requireNonNull(tails.get(partition)).end)
+                          : each));
+    }
     Map<TopicPartition, LogView> copies = LogView.of(copy.cluster, copy.topics, rest);
     LogView.of(source.cluster, source.topics, rest)
         .forEach(
@@ -107,8 +122,11 @@ public final class Histories {
     return all;
   }
 
-  /// What identifies each partition's last batch in both clusters, if that batch has records.
-  private static Map<TopicPartition, List<Long>> lastBatches(
+  /// What identifies a batch in both clusters.
+  private record LastBatch(
+      long baseOffset, boolean isEmpty, long timestampMs, long producerId, long crc) {}
+
+  private static Map<TopicPartition, LastBatch> lastBatches(
       Side side, Map<TopicPartition, Tail> tails) {
     Map<TopicPartition, CopyAdmin.Position> positions = new TreeMap<>();
     tails.forEach(
@@ -122,19 +140,24 @@ public final class Histories {
                     -1));
           }
         });
-    Map<TopicPartition, List<Long>> found = new HashMap<>();
+    Map<TopicPartition, LastBatch> found = new HashMap<>();
     FetchLoop.peek(
         side.cluster,
         positions,
         (partition, batches) -> {
           RecordBatch last = batches.getFirst();
-          if (last.recordCount() > 0
-              && last.nextOffset() == requireNonNull(tails.get(partition)).end) {
+          long end = requireNonNull(tails.get(partition)).end;
+          if (last.recordCount() == 0 ? last.baseOffset() < end : last.nextOffset() == end) {
             var crc = new CRC32C();
             crc.update(last.recordBytes());
             found.put(
                 partition,
-                List.of(last.baseOffset(), last.maxTimestamp(), last.producerId(), crc.getValue()));
+                new LastBatch(
+                    last.baseOffset(),
+                    last.recordCount() == 0,
+                    last.maxTimestamp(),
+                    last.producerId(),
+                    crc.getValue()));
           }
         });
     return found;

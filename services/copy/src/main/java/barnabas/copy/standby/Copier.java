@@ -77,7 +77,7 @@ final class Copier {
     staging = resumed.staging();
     last = resumed.point();
     applied = resumed.applied();
-    mark = last == null ? claim.state().source().mark() : last.historyMark();
+    mark = resumed.mark();
     metadata = new FollowedMetadata(source, claim);
     groups = new FollowedGroups(source, staging.copiedGroups(last));
     logs = new FollowedLogs(source, claim, metadata, groups, staging);
@@ -97,6 +97,11 @@ final class Copier {
   /// The groups that lack their offsets of the last point.
   Set<String> refusedGroups() {
     return applied.refusedGroups().keySet();
+  }
+
+  /// The settings of the last point that the standby lacks.
+  List<String> refusedSettings() {
+    return applied.refusedSettings();
   }
 
   /// The followed partitions.
@@ -183,8 +188,11 @@ final class Copier {
         .sum();
   }
 
-  private static boolean hasChange(MetadataChanges changes, List<PartitionFollower> followers) {
-    return !changes.isEmpty()
+  /// A setting that the standby has refused is in every point, and must not double all writes.
+  private boolean hasChange(MetadataChanges changes, List<PartitionFollower> followers) {
+    boolean isRepeated =
+        last != null && !refusedSettings().isEmpty() && changes.equals(MetadataChanges.of(last));
+    return (!changes.isEmpty() && !isRepeated)
         || followers.stream()
             .anyMatch(
                 each ->

@@ -193,7 +193,7 @@ public final class Following implements AutoCloseable {
 
   private boolean waitAs(StandbyState state) {
     hasStarted = true;
-    var _ = Promotion.finish(site);
+    var _ = Promotion.finish(site, false);
     say(
         "this cluster has the role %s; waiting until a switch or a rejoin makes it a standby"
             .formatted(state.role().label()));

@@ -4,9 +4,11 @@ import barnabas.admin.text.ToolFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Interruption;
 import barnabas.copy.cluster.TopicDefinition;
+import barnabas.copy.state.AclCheck;
 import barnabas.copy.state.SettingsAdmin;
 import barnabas.copy.state.TargetTopics;
 import barnabas.metadata.image.EventCodec;
+import barnabas.metadata.schema.AclSet;
 import barnabas.metadata.schema.Event;
 import barnabas.metadata.schema.StagedPoint;
 import barnabas.metadata.schema.StagedPoint.CreatedConfig;
@@ -92,7 +94,17 @@ record MetadataChanges(
   MetadataChanges withoutDeletions(Map<String, TopicDefinition> present) {
     SortedMap<String, TopicDefinition> free = new TreeMap<>(topics);
     free.keySet().removeIf(waitsForDeletion(present));
-    return new MetadataChanges(List.of(), free, settings);
+    // The ACLs of a deleted topic's successor must not open the old records.
+    List<String> deleted = deleted(present).map(TopicDefinition::name).toList();
+    return new MetadataChanges(
+        List.of(),
+        free,
+        settings.stream()
+            .filter(
+                each ->
+                    !(each instanceof AclSet acl
+                        && deleted.stream().anyMatch(name -> AclCheck.covers(acl, name))))
+            .toList());
   }
 
   /// A stored point whose topics are refused could never be applied.

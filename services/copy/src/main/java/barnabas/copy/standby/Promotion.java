@@ -1,10 +1,10 @@
 package barnabas.copy.standby;
 
-import static java.util.Objects.requireNonNull;
-
+import barnabas.admin.text.ToolFailure;
 import barnabas.client.TopicPartition;
 import barnabas.copy.cluster.Cause;
 import barnabas.copy.cluster.CopyFailure;
+import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Names;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.cluster.Visibility;
@@ -14,6 +14,7 @@ import barnabas.metadata.image.StandbyState.Role;
 import barnabas.metadata.schema.StagedPoint;
 import barnabas.wire.DescribeProducersResponse;
 import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -56,7 +57,7 @@ public record Promotion(Site site, KeptGroups kept, boolean isForced, boolean is
         }
       }
     }
-    Outcome rest = finish(site);
+    Outcome rest = finish(site, isForced);
     return new Outcome(aborts + rest.partitionsWithAborts, rest.pending);
   }
 
@@ -84,32 +85,37 @@ public record Promotion(Site site, KeptGroups kept, boolean isForced, boolean is
 
   /// Finishes the pending partitions of a promoted cluster that are available now. The last point
   /// is deleted when none is left.
-  static Outcome finish(Site site) {
-    var outcome = new Outcome(0, new TreeSet<>());
+  ///
+  /// @param isForced whether a partition may open although it lacks a part of the point
+  static Outcome finish(Site site, boolean isForced) {
     StandbyState state = site.state();
-    if (!state.isPrimary() || !Staging.exists(site.endpoint())) {
-      return outcome;
+    Staging staging = state.isPrimary() ? Staging.toRead(site.endpoint()) : null;
+    if (staging == null) {
+      return new Outcome(0, new TreeSet<>());
     }
-    SortedSet<TopicPartition> pending = PartitionPromotion.pendingOf(site.topics().values());
-    if (!pending.isEmpty() && Site.unwritable(site.endpoint()).containsAll(pending)) {
-      return new Outcome(0, pending);
-    }
-    // A command that has read the same list must not close these partitions again.
-    try (Claim claim =
-        pending.isEmpty() ? site.join(state) : site.claim(state, Role.PRIMARY, state.source())) {
-      if (!pending.isEmpty()) {
-        SortedMap<String, TopicDefinition> topics = site.topics();
-        Staging staging = requireNonNull(Staging.toRead(claim.endpoint()));
-        outcome =
-            new PartitionPromotion(
-                    claim, LastPoint.of(claim.endpoint(), staging, () -> topics), topics)
-                .run(PartitionPromotion.pendingOf(topics.values()), true);
+    SortedMap<String, TopicDefinition> topics = site.topics();
+    SortedSet<TopicPartition> pending = PartitionPromotion.pendingOf(topics.values());
+    var outcome = new Outcome(0, pending);
+    if (!Site.unwritable(site.endpoint()).containsAll(pending)) {
+      LastPoint last = LastPoint.of(site.endpoint(), staging, () -> topics);
+      boolean isWhole =
+          last instanceof LastPoint.Readable read
+              && Collections.disjoint(read.preview().incomplete(), pending);
+      if (!isWhole && !isForced) {
+        throw PromotionPlan.torn(last == null ? PromotionPlan.NO_POINT : last.fault());
       }
-      if (outcome.pending.isEmpty()) {
+      // A command that has read the same list must not close these partitions again.
+      try (Claim claim = site.claim(state, Role.PRIMARY, state.source())) {
+        outcome = new PartitionPromotion(claim, last, site.topics()).run(pending, true);
+        state = claim.state();
+      }
+    }
+    if (outcome.pending.isEmpty()) {
+      try (Claim claim = site.join(state)) {
         Staging.delete(claim);
       }
-      return outcome;
     }
+    return outcome;
   }
 
   /// @return the number of partitions in which a transaction was aborted
@@ -143,9 +149,16 @@ public record Promotion(Site site, KeptGroups kept, boolean isForced, boolean is
   /// @return the topics that the standby has afterwards
   private SortedMap<String, TopicDefinition> applyPoint(
       SortedMap<String, TopicDefinition> before, Claim claim, LastPoint.Readable last) {
-    MetadataChanges.Result changed = MetadataChanges.of(last.point()).apply(claim, before);
-    if (!changed.refusals().isEmpty() && !isForced) {
-      throw new CopyFailure(Cause.REFUSED_SETTINGS, changed.refusals().getFirst());
+    MetadataChanges.Result changed;
+    try {
+      changed = MetadataChanges.of(last.point()).apply(claim, before);
+    } catch (ToolFailure refused) {
+      String fault =
+          "the standby refuses a topic of the last point: " + Endpoint.lastingRefusal(refused);
+      if (!isForced) {
+        throw new CopyFailure(Cause.REFUSED_TOPICS, fault);
+      }
+      changed = new MetadataChanges.Result(site.topics(), List.of(fault));
     }
     changed.refusals().forEach(site.report()::note);
     SortedMap<String, String> refused =

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Finishes the last point of the previous copier, or gives up a point that can't be applied.
 record Resumption(Claim claim, Points source) {
   /// @param point null if the standby needs a first one
-  record Result(Staging staging, @Nullable StagedPoint point, PointReplay.Result applied) {}
+  /// @param mark the source's newest one that the standby has stored
+  record Result(
+      Staging staging, @Nullable StagedPoint point, String mark, PointReplay.Result applied) {}
 
   Result run() {
     Staging staging = Staging.open(claim);
@@ -30,11 +32,12 @@ record Resumption(Claim claim, Points source) {
       claim.fence(topics.values());
       last = LastPoint.of(claim.endpoint(), staging, () -> topics);
     }
+    String firstMark = claim.state().source().mark();
     if (last == null) {
       if (staging.nextOffset() == 0) {
         staging.list(staging.copiedGroups(null));
       }
-      return new Result(staging, null, PointReplay.Result.NONE);
+      return new Result(staging, null, firstMark, PointReplay.Result.NONE);
     } else if (!(last instanceof LastPoint.Readable read)) {
       requireReplaceable(last, staging, topics);
     } else if (read.preview().missingTopics() > 0) {
@@ -44,7 +47,10 @@ record Resumption(Claim claim, Points source) {
     }
     claim.site().report().note(last.fault() + ", so it needs a new first point");
     return new Result(
-        Staging.restart(claim, staging.copiedGroups(last.point())), null, PointReplay.Result.NONE);
+        Staging.restart(claim, staging.copiedGroups(last.point())),
+        null,
+        last.point().historyMark().isEmpty() ? firstMark : last.point().historyMark(),
+        PointReplay.Result.NONE);
   }
 
   private Result resume(Staging staging, LastPoint.Readable last) {
@@ -57,7 +63,7 @@ record Resumption(Claim claim, Points source) {
           .forEach(staging::add);
       staging.store(again, RecordBatch.NONE);
     }
-    return new Result(staging, last.point(), applied);
+    return new Result(staging, last.point(), last.point().historyMark(), applied);
   }
 
   /// A damaged point is given up only if no replica can repair it, and the source can replace it.

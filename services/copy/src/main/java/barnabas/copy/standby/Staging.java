@@ -59,10 +59,18 @@ public final class Staging {
   private static final long TRIM_INTERVAL_MS = 5_000;
   private static final Map<String, String> CONFIGS =
       Map.of(
-          "cleanup.policy", "delete",
-          "flush.messages", "1",
-          "segment.bytes", Integer.toString(64 << 20),
-          "unclean.leader.election.enable", "false");
+          "cleanup.policy",
+          "delete",
+          "flush.messages",
+          "1",
+          "retention.ms",
+          "-1",
+          "retention.bytes",
+          "-1",
+          "segment.bytes",
+          Integer.toString(64 << 20),
+          "unclean.leader.election.enable",
+          "false");
 
   private final Endpoint cluster;
   private final TopicDefinition topic;
@@ -118,6 +126,10 @@ public final class Staging {
     }
     if (topic == null) {
       throw new ToolFailure(ErrorCode.REQUEST_TIMED_OUT, PARTITION.topic() + " does not appear");
+    }
+    if (!topic.configs().entrySet().containsAll(CONFIGS.entrySet())) {
+      // Release 0.5 left the retention out, which begins with a promotion.
+      cluster.configure(topic.name(), CONFIGS);
     }
     return new Staging(cluster, topic, requireNonNull(claim.fence(List.of(topic)).get(PARTITION)));
   }

@@ -170,6 +170,8 @@ public record Switchover(Site primary, Site standby, String standbyAddress, Kept
       }
     }
     PromotionPlan.requireNotBusy(copier.refusedGroups(), kept);
+    // The former primary would lose these settings too.
+    Cause.REFUSED_SETTINGS.requireNone(copier.refusedSettings(), "%s");
     copier.warnings().forEach(standby.report()::note);
   }
 

@@ -76,41 +76,59 @@ public record TopicDivergence(
                         requireNonNull(here.get(partition)),
                         requireNonNull(there.get(partition)),
                         comparison,
+                        requireNonNull(forks.get(partition)),
                         requireNonNull(tails.get(partition)).end(),
                         purged.getOrDefault(partition, 0L),
                         isOfSwitch)));
     return own.topics().values().stream()
         .map(
-            topic -> {
-              List<Part> all =
-                  topic.partitions().stream()
-                      .map(each -> parts.getOrDefault(each, Part.UNRELATED))
-                      .toList();
-              boolean hasDiverged =
-                  !topic.config(StandbyState.DIVERGENCE).isEmpty()
-                      || all.stream().anyMatch(Part::hasDiverged);
-              List<Long> stable = new ArrayList<>();
-              long deleted = 0;
-              for (TopicPartition each :
-                  hasDiverged ? topic.partitions() : List.<TopicPartition>of()) {
-                long end = all.get(each.partition()).commonEnd;
-                long start = requireNonNull(here.get(each)).startOffset();
-                stable.add(
-                    forks.get(each) instanceof Fork fork && fork.end == end
-                        ? fork.stableEnd
-                        : stableOffset(own.cluster(), topic, each, Math.min(start, end), end));
-                deleted += Math.max(0, start - end);
-              }
-              return new TopicDivergence(
-                  topic,
-                  source.topics().get(topic.name()),
-                  all.stream().map(Part::commonEnd).toList(),
-                  stable,
-                  parts.containsKey(topic.partitions().getFirst()),
-                  hasDiverged,
-                  deleted);
-            })
+            topic ->
+                of(
+                    own.cluster(),
+                    topic,
+                    source.topics().get(topic.name()),
+                    topic.partitions().stream()
+                        .map(
+                            each ->
+                                parts.getOrDefault(
+                                    each,
+                                    new Part(
+                                        0, 0, true, requireNonNull(here.get(each)).startOffset())))
+                        .toList(),
+                    parts.containsKey(topic.partitions().getFirst())))
         .toList();
+  }
+
+  private static TopicDivergence of(
+      Endpoint cluster,
+      TopicDefinition topic,
+      @Nullable TopicDefinition original,
+      List<Part> parts,
+      boolean isRelated) {
+    boolean hasDiverged =
+        !topic.config(StandbyState.DIVERGENCE).isEmpty()
+            || parts.stream().anyMatch(Part::hasDiverged);
+    List<Long> stable = new ArrayList<>();
+    for (TopicPartition each : hasDiverged ? topic.partitions() : List.<TopicPartition>of()) {
+      Part part = parts.get(each.partition());
+      stable.add(
+          part.stableEnd >= 0
+              ? part.stableEnd
+              : stableOffset(
+                  cluster,
+                  topic,
+                  each,
+                  Math.min(part.startOffset, part.commonEnd),
+                  part.commonEnd));
+    }
+    return new TopicDivergence(
+        topic,
+        original,
+        parts.stream().map(Part::commonEnd).toList(),
+        stable,
+        isRelated,
+        hasDiverged,
+        parts.stream().mapToLong(each -> Math.max(0, each.startOffset - each.commonEnd)).sum());
   }
 
   /// The first offset of the first transaction that is open at an offset, or that offset.
@@ -133,14 +151,16 @@ public record TopicDivergence(
   }
 
   /// The result for one partition.
-  private record Part(long commonEnd, boolean hasDiverged) {
-    static final Part UNRELATED = new Part(0, true);
+  ///
+  /// @param stableEnd -1 unless a promotion has stored it
+  private record Part(long commonEnd, long stableEnd, boolean hasDiverged, long startOffset) {
 
     /// @param limit up to where both logs can be equal
     static Part of(
         LogView own,
         LogView source,
         Comparison comparison,
+        Fork fork,
         long limit,
         long purgedOffset,
         boolean isOfSwitch) {
@@ -155,7 +175,9 @@ public record TopicDivergence(
               : comparison.commonEnd();
       return new Part(
           end,
-          !comparison.isEqual() || end < own.endOffset() || missesTombstones || lacksFirstRecords);
+          end == fork.end ? fork.stableEnd : -1,
+          !comparison.isEqual() || end < own.endOffset() || missesTombstones || lacksFirstRecords,
+          own.startOffset());
     }
   }
 

@@ -102,7 +102,8 @@ public record AclCheck(boolean isWaived) {
         .toList();
   }
 
-  private static boolean covers(AclSet acl, String topic) {
+  /// Whether an ACL applies to a topic.
+  public static boolean covers(AclSet acl, String topic) {
     String name = acl.resourceName();
     return acl.resourceType() == ResourceType.TOPIC.code()
         && (acl.patternType() == PatternType.PREFIXED.code()

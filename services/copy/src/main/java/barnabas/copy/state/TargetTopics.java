@@ -260,6 +260,9 @@ public final class TargetTopics {
     if (tiered) {
       wanted.putAll(correctedLimits(source));
       wanted.put(TierConfigs.ENABLE, "true");
+    } else if (copy.isTiered()) {
+      // The copy's local limits must not exceed the source's new retention.
+      wanted.putAll(correctedLimits(copy.changed(copy.name(), wanted)));
     }
     wanted.entrySet().removeIf(each -> copy.config(each.getKey()).equals(each.getValue()));
     return wanted;
