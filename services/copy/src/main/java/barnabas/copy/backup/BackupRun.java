@@ -147,7 +147,6 @@ public final class BackupRun {
     boolean addsSchemas =
         !selection.has(InternalTopic.SCHEMAS)
             && selection.needs(InternalTopic.SCHEMAS)
-            && topology.topic(InternalTopic.SCHEMAS) != null
             && new SchemaTopic(cluster, report).isReadable();
     return addsSchemas ? selected.or(InternalTopic.SCHEMAS::equals) : selected;
   }

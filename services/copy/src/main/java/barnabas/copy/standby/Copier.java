@@ -141,7 +141,7 @@ final class Copier {
       (last == null ? changes : changes.withoutDeletions(metadata.copies()))
           .apply(claim, metadata.copies());
       changes = metadata.changesTo(point.metadata());
-      hasChange = changes.topics().containsKey(InternalTopic.SCHEMAS);
+      hasChange = !changes.deletions().isEmpty() && changes.concernsAllTopics();
     } else {
       hasChange |= hasChange(changes, followers);
     }

@@ -5,8 +5,12 @@ import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Interruption;
 import barnabas.copy.cluster.TopicDefinition;
 import barnabas.copy.state.AclCheck;
+import barnabas.copy.state.Settings;
 import barnabas.copy.state.SettingsAdmin;
 import barnabas.copy.state.TargetTopics;
+import barnabas.metadata.acl.PatternType;
+import barnabas.metadata.acl.ResourcePattern;
+import barnabas.metadata.config.InternalTopic;
 import barnabas.metadata.image.EventCodec;
 import barnabas.metadata.schema.AclSet;
 import barnabas.metadata.schema.Event;
@@ -107,6 +111,18 @@ record MetadataChanges(
             .toList());
   }
 
+  /// Whether the records of any topic may depend on it: it has schemas, or ACLs for more than one
+  /// name.
+  boolean concernsAllTopics() {
+    return topics.containsKey(InternalTopic.SCHEMAS)
+        || new Settings(settings)
+            .of(AclSet.class).stream()
+                .anyMatch(
+                    acl ->
+                        acl.patternType() == PatternType.PREFIXED.code()
+                            || acl.resourceName().equals(ResourcePattern.WILDCARD));
+  }
+
   /// A stored point whose topics are refused could never be applied.
   ///
   /// @throws Interruption if the standby would refuse one
@@ -127,15 +143,17 @@ record MetadataChanges(
         });
   }
 
-  /// Settings come first, so that a new topic is never without its ACLs.
+  /// Settings change between the deletions and the creations, so that no topic ever has the ACLs of
+  /// another.
   Result apply(Claim claim, Map<String, TopicDefinition> present) {
-    List<String> refusals =
-        new SettingsAdmin(claim.endpoint())
-            .apply(settings).stream().map(ToolFailure::toString).toList();
+
     SortedMap<String, TopicDefinition> after = new TreeMap<>(present);
     List<TopicDefinition> deleted = deleted(present).toList();
     claim.delete(deleted);
     deleted.forEach(each -> after.remove(each.name()));
+    List<String> refusals =
+        new SettingsAdmin(claim.endpoint())
+            .apply(settings).stream().map(ToolFailure::toString).toList();
     // An interrupted promotion has made these changes, and has ended the link to the source.
     SortedMap<String, TopicDefinition> due = new TreeMap<>(topics);
     due.keySet()

@@ -89,24 +89,19 @@ public record Promotion(Site site, KeptGroups kept, boolean isForced, boolean is
   /// @param isForced whether a partition may open although it lacks a part of the point
   static Outcome finish(Site site, boolean isForced) {
     StandbyState state = site.state();
-    Staging staging = state.isPrimary() ? Staging.toRead(site.endpoint()) : null;
-    if (staging == null) {
+    if (!state.isPrimary() || !Staging.exists(site.endpoint())) {
       return new Outcome(0, new TreeSet<>());
     }
-    SortedMap<String, TopicDefinition> topics = site.topics();
-    SortedSet<TopicPartition> pending = PartitionPromotion.pendingOf(topics.values());
-    var outcome = new Outcome(0, pending);
-    if (!Site.unwritable(site.endpoint()).containsAll(pending)) {
-      LastPoint last = LastPoint.of(site.endpoint(), staging, () -> topics);
-      boolean isWhole =
-          last instanceof LastPoint.Readable read
-              && Collections.disjoint(read.preview().incomplete(), pending);
-      if (!isWhole && !isForced) {
-        throw PromotionPlan.torn(last == null ? PromotionPlan.NO_POINT : last.fault());
+    var outcome = new Outcome(0, PartitionPromotion.pendingOf(site.topics().values()));
+    if (!Site.unwritable(site.endpoint()).containsAll(outcome.pending)) {
+      if (!isForced) {
+        requireWhole(site, state, outcome.pending);
       }
       // A command that has read the same list must not close these partitions again.
       try (Claim claim = site.claim(state, Role.PRIMARY, state.source())) {
-        outcome = new PartitionPromotion(claim, last, site.topics()).run(pending, true);
+        outcome =
+            new PartitionPromotion(claim, lastPoint(claim), site.topics())
+                .run(outcome.pending, true);
         state = claim.state();
       }
     }
@@ -116,6 +111,23 @@ public record Promotion(Site site, KeptGroups kept, boolean isForced, boolean is
       }
     }
     return outcome;
+  }
+
+  /// A node may have come back with a shorter log.
+  private static void requireWhole(Site site, StandbyState state, Set<TopicPartition> pending) {
+    try (Claim present = site.join(state)) {
+      LastPoint last = lastPoint(present);
+      if (!(last instanceof LastPoint.Readable read
+          && Collections.disjoint(read.preview().incomplete(), pending))) {
+        throw PromotionPlan.torn(last == null ? PromotionPlan.NO_POINT : last.fault());
+      }
+    }
+  }
+
+  private static @Nullable LastPoint lastPoint(Claim claim) {
+    return Staging.toRead(claim.endpoint()) instanceof Staging staging
+        ? LastPoint.of(claim.endpoint(), staging, claim.site()::topics)
+        : null;
   }
 
   /// @return the number of partitions in which a transaction was aborted

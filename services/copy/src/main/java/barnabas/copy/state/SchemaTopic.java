@@ -14,7 +14,6 @@ import barnabas.schemas.store.SchemaRecords;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /// Follows a cluster's `_schemas`, which needs no running registry. Used by one thread at a time.
@@ -87,11 +86,22 @@ public final class SchemaTopic {
     return records;
   }
 
-  /// Whether the user may read the records of the topic.
+  /// Whether the user may read the records and configs of the topic.
   public boolean isReadable() {
-    var isDenied = new AtomicBoolean();
-    readIfAllowed(() -> isDenied.set(true));
-    return !isDenied.get();
+    try {
+      if (!TopicDefinition.of(
+              cluster, cluster.describe(), each -> each.name().equals(PARTITION.topic()))
+          .isEmpty()) {
+        read();
+      }
+      return true;
+    } catch (ToolFailure refused) {
+      if (refused.code() != ErrorCode.TOPIC_AUTHORIZATION_FAILED) {
+        throw refused;
+      }
+      report.note("left out: schemas, since the user may not read _schemas");
+      return false;
+    }
   }
 
   private static void apply(SchemaRecords records, RecordBatch batch, Report report) {

@@ -211,8 +211,13 @@ final class OperatedCluster {
 
   /// Lets a user read all topics, or ends that.
   void allow(String user, boolean isAllowed) {
+    allow(user, "*", isAllowed);
+  }
+
+  void allow(String user, String topic, boolean isAllowed) {
     var acl =
-        List.of(new AclCreation((byte) 2, "*", (byte) 3, "User:" + user, "*", (byte) 3, (byte) 3));
+        List.of(
+            new AclCreation((byte) 2, topic, (byte) 3, "User:" + user, "*", (byte) 3, (byte) 3));
     if (isAllowed) {
       this.<CreateAclsResponse.AclCreationResult>change(
           "allow " + user, (one, reply) -> new AclAdmin(one).create(acl, reply));

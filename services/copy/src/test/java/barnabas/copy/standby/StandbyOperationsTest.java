@@ -418,9 +418,28 @@ class StandbyOperationsTest {
   }
 
   @Test
+  void aLargeBacklogDoesNotOpenADeletedTopicWithTheAclOfItsSuccessor() {
+    start(1, 1);
+    pair.change(east -> east.deleteTopic("table"));
+    pair.change(east -> east.allow("ann", true));
+    write(ORDERS, 100_001);
+    List<Boolean> isDeleted = new ArrayList<>();
+    pair.betweenCalls =
+        () -> {
+          if (!pair.standby.nodes.image().acls().all().isEmpty()) {
+            isDeleted.add(pair.standby.nodes.image().topic("table") == null);
+          }
+        };
+
+    assertThat(pair.round()).isTrue();
+
+    assertThat(isDeleted).as("once the ACL has arrived").isNotEmpty().containsOnly(true);
+  }
+
+  @Test
   void aLargeBacklogIsNotStagedAndItsDeletionsStillWaitForThePoint() {
     start(1, 1);
-    pair.change(east -> east.allow("ann", true));
+    pair.change(east -> east.allow("ann", ORDERS.topic(), true));
     pair.change(east -> east.deleteTopic("table"));
     write(ORDERS, 100_001);
     List<Boolean> hasTable = new ArrayList<>();
