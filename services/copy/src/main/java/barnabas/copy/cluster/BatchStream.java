@@ -11,9 +11,11 @@ import barnabas.wire.ErrorCode;
 import barnabas.wire.Uuid;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
@@ -56,14 +58,7 @@ public final class BatchStream {
   }
 
   public BatchStream(Endpoint cluster, TopicPartition partition, Uuid topicId, Range range) {
-    this(
-        cluster.source(
-            partition,
-            offset -> new CopyAdmin.Position(topicId, offset, -1),
-            range.readCommitted(),
-            WAIT_MS_MAX),
-        cluster::fetchBytes,
-        range);
+    this(sourceOf(cluster, partition, topicId, range.readCommitted()), cluster::fetchBytes, range);
   }
 
   /// From any source of batches.
@@ -168,5 +163,27 @@ public final class BatchStream {
         }
       }
     }
+  }
+
+  /// Each fetch waits briefly for records.
+  private static PartitionCursor.Source sourceOf(
+      Endpoint cluster, TopicPartition partition, Uuid topicId, boolean readCommitted) {
+    var delays = new AtomicInteger();
+    PartitionCursor.Fetch fetch =
+        (offset, bytesMax) -> {
+          var limits = new CopyAdmin.Limits(readCommitted, Endpoint.FETCH_WAIT_MS, bytesMax, 0);
+          CopyAdmin.Fetched own =
+              cluster
+                  .fetch(Map.of(partition, new CopyAdmin.Position(topicId, offset, -1)), limits)
+                  .firstEntry()
+                  .getValue();
+          if (own.isDelayed(offset, readCommitted)) {
+            cluster.explainDelay(partition, offset, delays.incrementAndGet());
+          } else {
+            delays.set(0);
+          }
+          return own;
+        };
+    return new PartitionCursor.Source(partition, WAIT_MS_MAX / Endpoint.FETCH_WAIT_MS, fetch);
   }
 }

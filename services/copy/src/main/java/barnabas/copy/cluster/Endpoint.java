@@ -4,7 +4,6 @@ import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.TransactionSender;
 import barnabas.admin.facts.Activity;
 import barnabas.admin.offsets.Eviction;
-import barnabas.admin.records.PartitionCursor;
 import barnabas.admin.text.ToolFailure;
 import barnabas.client.Admin;
 import barnabas.client.ClientSettings;
@@ -36,12 +35,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -59,7 +56,7 @@ public final class Endpoint implements AutoCloseable {
   private static final int POLL_MS = 50;
   private static final int SLOW_MS = 10_000;
 
-  private static final int FETCH_WAIT_MS = 200;
+  static final int FETCH_WAIT_MS = 200;
   private static final int DELAYS_PER_CHECK = 10;
   private static final int REQUESTS_AT_ONCE = 50;
   private static final int TOPICS_PER_REQUEST = 200;
@@ -346,33 +343,6 @@ public final class Endpoint implements AutoCloseable {
   /// The size for the next fetch, from all leaders together.
   public int fetchBytes() {
     return fetchSize.bytes();
-  }
-
-  /// The source of a [PartitionCursor]. Each fetch waits briefly for records.
-  ///
-  /// @param position adds the topic's id and the last epoch to an offset
-  /// @param waitMsMax for the next records, over all fetches
-  public PartitionCursor.Source source(
-      TopicPartition partition,
-      LongFunction<CopyAdmin.Position> position,
-      boolean readCommitted,
-      int waitMsMax) {
-    var delays = new AtomicInteger();
-    PartitionCursor.Fetch fetch =
-        (offset, bytesMax) -> {
-          var positions = Map.of(partition, position.apply(offset));
-          var limits = new CopyAdmin.Limits(readCommitted, FETCH_WAIT_MS, bytesMax, 0);
-          SortedMap<TopicPartition, CopyAdmin.Fetched> fetched =
-              measured((one, reply) -> new CopyAdmin(one).fetch(positions, limits, reply));
-          CopyAdmin.Fetched own = Objects.requireNonNull(fetched.get(partition));
-          if (own.isDelayed(offset, readCommitted)) {
-            explainDelay(partition, offset, delays.incrementAndGet());
-          } else {
-            delays.set(0);
-          }
-          return own;
-        };
-    return new PartitionCursor.Source(partition, waitMsMax / FETCH_WAIT_MS, fetch);
   }
 
   public SortedMap<TopicPartition, CopyAdmin.Fetched> fetch(

@@ -134,14 +134,14 @@ public record Rejoin(Site site, Site source, String sourceAddress) {
 
   /// Discards the last point and the transactional ids. The first point replaces the settings, and
   /// the offsets of the groups that this cluster has from its time as a primary, or from its
-  /// source. Without a point, as after an interruption, those may be all.
+  /// source.
   private void forgetHistory(Claim claim, @Nullable Staging staging, @Nullable LastPoint last) {
     claim.endpoint().<Boolean>ask((one, reply) -> new StandbyAdmin(one).forgetTransactions(reply));
     Staging.restart(
         claim,
-        staging == null || last == null
+        staging == null
             ? GroupOffsets.groupsOf(claim.endpoint()).stream().map(each -> each.groupId()).toList()
-            : staging.copiedGroups(last.point()));
+            : staging.copiedGroups(last == null ? null : last.point()));
   }
 
   /// A standby's staged records are committed, and may be the only copy.
