@@ -4,11 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.admin.text.Times;
 import barnabas.admin.text.ToolFailure;
-import barnabas.copy.standby.Promotion;
+import barnabas.copy.standby.Drill;
 import barnabas.copy.standby.PromotionPlan;
 import barnabas.copy.standby.Site;
-import barnabas.metadata.image.StandbyState;
-import barnabas.metadata.image.StandbyState.Role;
 import barnabas.process.text.LauncherName;
 import barnabas.tools.connection.ConnectionOptions;
 import barnabas.tools.output.Terminal;
@@ -17,6 +15,7 @@ import barnabas.tools.transfer.Endpoints;
 import barnabas.tools.transfer.Remedies;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,8 +41,6 @@ final class DrillCommand implements Callable<Integer> {
       description = "The oldest acceptable point (default: 1m).")
   String maxAge = "1m";
 
-  private boolean hasFailed;
-
   DrillCommand(Terminal terminal) {
     this.terminal = terminal;
   }
@@ -52,48 +49,25 @@ final class DrillCommand implements Callable<Integer> {
   public Integer call() {
     long ageMsMax = Times.spanMs("--max-age", maxAge);
     try (Site site = Endpoints.site(connecting, terminal)) {
-      StandbyState state = site.state();
-      if (!PromotionPlan.isStandby(state)) {
-        throw new ToolFailure(PromotionPlan.whyNoStandby(state));
-      }
-      if (check(
-          "all partitions accept appends", () -> site.checkBesideCopier(Site::requireWritable))) {
-        check("the last point is whole and recent", () -> requirePoint(site, ageMsMax));
-        check("this user may promote", () -> site.checkBesideCopier(Promotion::requirePermissions));
-      }
-      check("the copier's last report has no trouble", () -> require(state.trouble()));
-      check(
-          "no switch or promotion is unfinished",
-          () -> require(state.role() == Role.STANDBY ? "" : "the role is " + state.role().label()));
+      return new Drill(site, kept.value(), this::print)
+              .run(plan -> requireRecent(plan, site.endpoint().wallMs(), ageMsMax))
+          ? 0
+          : ToolFailure.REFUSED;
     }
-    return hasFailed ? ToolFailure.REFUSED : 0;
   }
 
-  private boolean check(String what, Runnable test) {
-    try {
-      test.run();
-      terminal.result("ok      " + what, Map.of("check", what, "ok", true));
-      return true;
-    } catch (ToolFailure failure) {
-      hasFailed = true;
+  private void print(String check, @Nullable ToolFailure failure) {
+    if (failure == null) {
+      terminal.result("ok      " + check, Map.of("check", check, "ok", true));
+    } else {
       String reason = Remedies.explain(failure);
       terminal.result(
-          "FAILED  " + what + ": " + LauncherName.in(reason),
-          Map.of("check", what, "ok", false, "reason", reason));
-      return false;
+          "FAILED  " + check + ": " + LauncherName.in(reason),
+          Map.of("check", check, "ok", false, "reason", reason));
     }
   }
 
-  private static void require(String fault) {
-    if (!fault.isEmpty()) {
-      throw new ToolFailure(fault);
-    }
-  }
-
-  private void requirePoint(Site site, long ageMsMax) {
-    PromotionPlan plan = PromotionPlan.of(site);
-    plan.require(kept.value(), false);
-    long nowMs = site.endpoint().wallMs();
+  private void requireRecent(PromotionPlan plan, long nowMs, long ageMsMax) {
     PromoteCommand.describe(plan, nowMs, terminal);
     if (nowMs - requireNonNull(plan.point()).timeMs() > ageMsMax) {
       throw new ToolFailure("it is older than " + maxAge + "; see the copier's log");

@@ -161,7 +161,7 @@ public record Maintenance(Repository repository, Report report) {
         return null;
       }
       throw Cause.UNREADABLE_MANIFEST.failure(
-          "%s; nothing was deleted, since its records are unknown", damaged.getMessage());
+          "%s; nothing was deleted, since its records are unknown", damaged);
     }
   }
 

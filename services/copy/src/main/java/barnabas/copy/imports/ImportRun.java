@@ -59,7 +59,7 @@ public final class ImportRun implements AutoCloseable {
   private List<GroupOffsets> groups = List.of();
   private Histories.Side originals;
   private Histories.Side here;
-  private String lastFailure = "";
+
   private String lastStatus = "";
 
   public ImportRun(ImportContext context) {
@@ -126,28 +126,23 @@ public final class ImportRun implements AutoCloseable {
   }
 
   private boolean retrying(BooleanSupplier round) {
-    while (true) {
+    for (boolean wasRefused = false; ; ) {
       try {
-        boolean result = round.getAsBoolean();
-        lastFailure = "";
-        return result;
+        return round.getAsBoolean();
       } catch (ToolFailure failure) {
-        // The target refuses the batches of a topic that another command has just finished.
-        if (!Endpoint.isTemporary(failure) && failure.code() != ErrorCode.INVALID_REQUEST) {
+        // The target refuses the batches of a topic that another command has just finished. The
+        // next round leaves that topic out.
+        boolean mayBeFinished = failure.code() == ErrorCode.INVALID_REQUEST;
+        if (mayBeFinished ? wasRefused : !Endpoint.isTemporary(failure)) {
           throw failure;
         }
+        wasRefused = mayBeFinished;
         copies.clear();
-        String message = String.valueOf(failure.getMessage());
-        if (!message.equals(lastFailure) && Endpoint.isTemporary(failure)) {
-          boolean isOfTopic = failure.code() == ErrorCode.LEADER_NOT_AVAILABLE;
-          report.note(
-              isOfTopic
-                  ? report.explain(Cause.TOPIC_UNAVAILABLE, message)
-                  : message + "; retrying");
-        } else if (message.equals(lastFailure) && !Endpoint.isTemporary(failure)) {
-          throw failure;
+        if (failure.code() == ErrorCode.LEADER_NOT_AVAILABLE) {
+          report.note(Cause.TOPIC_UNAVAILABLE, failure.toString());
+        } else if (!mayBeFinished) {
+          report.note(failure + "; retrying");
         }
-        lastFailure = message;
         target.pause(RETRY_MS);
       }
     }

@@ -12,15 +12,11 @@ import barnabas.copy.state.KeptGroups;
 import barnabas.metadata.image.StandbyState;
 import barnabas.metadata.image.StandbyState.Role;
 import barnabas.metadata.schema.StagedPoint;
-import barnabas.wire.DescribeProducersResponse;
-import barnabas.wire.IncrementalAlterConfigsResponse.AlterConfigsResourceResponse;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -59,28 +55,6 @@ public record Promotion(Site site, KeptGroups kept, boolean isForced, boolean is
     }
     Outcome rest = finish(site, isForced);
     return new Outcome(aborts + rest.partitionsWithAborts, rest.pending);
-  }
-
-  /// Sends the promotion's requests in forms that change nothing.
-  public static void requirePermissions(Site site) {
-    StandbyState state = site.state();
-    site.store(state.next(Role.PROMOTING, site.holder(), state.source()), true);
-    SortedMap<String, TopicDefinition> topics = site.topics();
-    site.endpoint()
-        .<SortedMap<TopicPartition, List<DescribeProducersResponse.ProducerState>>>ask(
-            (one, reply) ->
-                one.describeProducers(TopicDefinition.partitionsOf(topics.values()), reply));
-    Map<String, SortedMap<String, @Nullable String>> unchanged = new TreeMap<>();
-    topics.keySet().forEach(name -> unchanged.put(name, new TreeMap<>()));
-    if (!unchanged.isEmpty()) {
-      site.endpoint()
-          .<AlterConfigsResourceResponse>ask(
-              (one, reply) -> one.validating().configs().alterTopics(unchanged, reply));
-    }
-    // Empty appends in the copier's epoch change nothing, and fence nobody.
-    try (var same = site.join(state)) {
-      same.fence(topics.values());
-    }
   }
 
   /// Finishes the pending partitions of a promoted cluster that are available now. The last point

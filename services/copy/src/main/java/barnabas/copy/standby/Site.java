@@ -88,7 +88,7 @@ public record Site(
   /// A command that missed a topic or a partition would leave its transactions open.
   ///
   /// @throws ToolFailure unless this user sees all topics, and all partitions accept appends
-  public void requireWritable() {
+  void requireWritable() {
     new Visibility(endpoint).require("this user", Site::isCopied);
     SortedSet<TopicPartition> lacking = unwritable(endpoint);
     if (!lacking.isEmpty()) {
@@ -143,7 +143,7 @@ public record Site(
   }
 
   /// As [#readBesideCopier], for a check that throws when it fails.
-  public void checkBesideCopier(Consumer<Site> check) {
+  void checkBesideCopier(Consumer<Site> check) {
     var _ =
         readBesideCopier(
             site -> {

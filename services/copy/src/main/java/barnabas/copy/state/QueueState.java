@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A queue's state in one partition, replayed from `__consumer_offsets` (ADR 27). Owned by one
 /// thread.
-public final class QueueState {
+final class QueueState {
   private final SortedMap<Integer, SharePage> pages = new TreeMap<>();
   private ShareProgress progress = ShareProgress.DEFAULT;
 
   /// Whether compaction has removed the progress that was written with the last page.
   private boolean lacksProgress;
 
-  public void apply(ShareEvent.Page event) {
+  void apply(ShareEvent.Page event) {
     // A slice would keep a whole fetch in memory.
     pages.compute(
         event.slot(),
@@ -36,21 +36,21 @@ public final class QueueState {
   }
 
   /// @param next null if it was deleted
-  public void apply(@Nullable ShareProgress next) {
+  void apply(@Nullable ShareProgress next) {
     progress = Objects.requireNonNullElse(next, ShareProgress.DEFAULT);
     lacksProgress = false;
   }
 
-  public ShareProgress progress() {
+  ShareProgress progress() {
     return progress;
   }
 
   /// Whether the queue has a position in the partition.
-  public boolean hasBegun() {
+  boolean hasBegun() {
     return progress.startOffset() >= 0;
   }
 
-  public boolean isDeleted() {
+  boolean isDeleted() {
     return !hasBegun() && pages.isEmpty();
   }
 
@@ -58,7 +58,7 @@ public final class QueueState {
   /// `--until`.
   ///
   /// @param endOffset that of the restored partition
-  public @Nullable BackedUpState upTo(long endOffset) {
+  @Nullable BackedUpState upTo(long endOffset) {
     List<ByteBuffer> valid =
         pages.values().stream()
             .filter(page -> page.stateEpoch() >= progress.resetEpoch())

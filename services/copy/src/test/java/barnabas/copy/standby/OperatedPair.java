@@ -187,11 +187,15 @@ final class OperatedPair {
   boolean drill() {
     SimulatedCommand command = command();
     try {
-      Site site = command.site(standby.nodes, "");
-      site.requireWritable();
-      PromotionPlan.of(site).require(NO_GROUPS, false);
-      Promotion.requirePermissions(site);
-      return site.state().trouble().isEmpty();
+      return new Drill(
+              command.site(standby.nodes, ""),
+              NO_GROUPS,
+              (check, failure) -> {
+                if (failure != null) {
+                  standby.say("drill: " + check + ": " + failure);
+                }
+              })
+          .run(_ -> {});
     } catch (ToolFailure refused) {
       standby.say("drill: " + refused);
       return false;
