@@ -92,6 +92,8 @@ record JavaClient(ClientKind kind, String name, String address, long from)
 
   private void produce(Properties settings, Consumer<String> lines) throws InterruptedException {
     boolean transactional = kind == ClientKind.TRANSACTIONS;
+    // Each send waits for this time, which paces the producer.
+    settings.put("linger.ms", TURN.toMillis());
     if (transactional) {
       settings.put("transactional.id", name);
     }
@@ -112,7 +114,6 @@ record JavaClient(ClientKind kind, String name, String address, long from)
           if (transactional) {
             producer.abortTransaction();
           }
-          Thread.sleep(TURN);
         }
       }
     } finally {
@@ -128,7 +129,6 @@ record JavaClient(ClientKind kind, String name, String address, long from)
     }
     for (int partition = 0; partition < (transactional ? 2 : 1); partition++) {
       producer.send(new ProducerRecord<>(name, partition, null, value)).get();
-      Thread.sleep(TURN);
     }
     if (transactional) {
       producer.commitTransaction();

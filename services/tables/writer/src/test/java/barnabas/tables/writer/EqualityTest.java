@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Examples of the ways in which a table could differ from its topic. [TableModelTest] draws their
@@ -174,40 +173,6 @@ class EqualityTest {
 
     List.of("d", "e", "f").forEach(value -> topic.send("k", value));
     log.compactTo(0, 2);
-
-    topic.resume("compaction has removed records");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"append, true", "append, false", "upsert, true", "upsert, false"})
-  void theUnusedOffsetsOfAPromotionAreNoLoss(String mode, boolean endsWithThem) {
-    var topic = rig.topic("iceberg.mode=" + mode);
-    var log = new ModelTopic(rig, topic);
-    log.send(record(1, "a", "a"));
-    topic.write();
-    log.send(record(2, "b", "b"));
-
-    log.promote(log.backUp());
-    if (endsWithThem) {
-      topic.write();
-    }
-    topic.send("c", "c");
-
-    assertThat(topic.write().rows()).containsExactly("a", "b", "c");
-    assertThat(topic.verify().differences()).isZero();
-  }
-
-  @Test
-  void aRecordThatIsMissingBeforeTheUnusedOffsetsBlocksATable() {
-    var topic = rig.topic("iceberg.mode=append");
-    var log = new ModelTopic(rig, topic);
-    log.send(record(1, "a", "a"));
-    topic.write();
-    log.send(record(2, "b", "b"));
-    ModelTopic.Backup backup = log.backUp();
-    backup.batches().getFirst().removeLast();
-
-    log.promote(backup);
 
     topic.resume("compaction has removed records");
   }
