@@ -130,7 +130,7 @@ final class OperatedPair {
     if (!step() || rollbacks != standbyRollbacks) {
       return false;
     }
-    ClusterState copy = standby.state();
+    ClusterState copy = standby.state(standby.unavailable());
     int index = match("a stored point", copy, first, history.size());
     standby.say("point of state " + index);
     if (undone != null && index > undone.last) {
