@@ -92,7 +92,7 @@ final class Standby {
                   ? found.offset()
                   : -1L;
           // A group that has read everything is moved past the offsets that the promotion skips.
-          boolean isAtEnd = offset == consumer.endOffsets(Set.of(input)).get(input);
+          boolean isAtEnd = consumer.endOffsets(Set.of(input)).containsValue(offset);
           Sequence.requireEqual(
               "after the promotion, the offset of %s in %s".formatted(group, input),
               ends.getOrDefault(lane, 0L),
