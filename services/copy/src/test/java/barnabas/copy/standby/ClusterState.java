@@ -70,7 +70,7 @@ record ClusterState(
 
   /// A partition's committed records.
   record Log(long start, long end, boolean isCompacted, List<Entry> entries) {
-    /// What compaction keeps: the records by key, or else by offset.
+    /// The records that compaction keeps: by key, or else by offset.
     SortedMap<String, Entry> live() {
       SortedMap<String, Entry> live = new TreeMap<>();
       entries.forEach(each -> live.put(isCompacted ? each.key : "@" + each.offset, each));
@@ -155,6 +155,22 @@ record ClusterState(
           }
         });
     return all;
+  }
+
+  /// After a rollback both clusters have other records at one offset. Nothing shows that, once the
+  /// primary has deleted its own or replaced it by a later record of that key.
+  boolean hasRemoved(Entry entry, TopicPartition partition) {
+    return startsAfter(entry, partition)
+        || (logs.get(partition) instanceof Log log
+            && log.isCompacted()
+            && log.next(entry.offset()) > entry.offset()
+            && log.entries().stream()
+                .anyMatch(
+                    each -> each.key().equals(entry.key()) && each.offset() > entry.offset()));
+  }
+
+  boolean startsAfter(Entry entry, TopicPartition partition) {
+    return logs.get(partition) instanceof Log log && entry.offset() < log.start();
   }
 
   /// Why this is no copy of the first of some states; empty if it is one.

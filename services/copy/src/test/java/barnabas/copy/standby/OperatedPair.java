@@ -58,7 +58,7 @@ final class OperatedPair {
 
   private boolean hasPoint;
 
-  /// What the primary's rollbacks have undone since that point; null if there was none.
+  /// The states that the primary's rollbacks have undone since that point; null if there was none.
   private Undone undone;
 
   /// Whether a rollback excuses a stop of the points.
@@ -284,7 +284,7 @@ final class OperatedPair {
                 assertThat(
                         saved.contains(entry.value())
                             || other.seen().contains(entry.value())
-                            || (mayStop && isRemovedBy(other, entry, partition)))
+                            || (mayStop && other.hasRemoved(entry, partition)))
                     .as("%s of %s is saved or at the primary", entry, partition)
                     .isTrue());
     forgetRollbacks();
@@ -378,8 +378,8 @@ final class OperatedPair {
         what + " has no state of the source:\n" + String.join("\n", differences));
   }
 
-  /// What the last point has, and the primary has lost by rollbacks. The primary's later deletions
-  /// would have removed their part anyway.
+  /// The parts of the last point that the primary has lost by rollbacks. The primary's later
+  /// deletions would have removed their part anyway.
   private List<String> lost(ClusterState now) {
     if (!hasPoint || point <= undone.kept || point > undone.last) {
       return List.of();
@@ -397,30 +397,11 @@ final class OperatedPair {
               String topic = partition.topic();
               if (!kept.seen().contains(entry.value())
                   && copied.topicIds().get(topic).equals(now.topicIds().get(topic))
-                  && !isBeforeStart(entry, partition, now)) {
+                  && !now.startsAfter(entry, partition)) {
                 lost.add(entry + " of " + partition);
               }
             });
     return lost;
-  }
-
-  /// After a rollback both clusters have other records at one offset. Nothing shows that, once the
-  /// primary has deleted its own or replaced it by a later record of that key.
-  private static boolean isRemovedBy(
-      ClusterState state, ClusterState.Entry entry, TopicPartition partition) {
-    return isBeforeStart(entry, partition, state)
-        || (state.logs().get(partition) instanceof ClusterState.Log log
-            && log.isCompacted()
-            && log.next(entry.offset()) > entry.offset()
-            && log.entries().stream()
-                .anyMatch(
-                    each -> each.key().equals(entry.key()) && each.offset() > entry.offset()));
-  }
-
-  private static boolean isBeforeStart(
-      ClusterState.Entry entry, TopicPartition partition, ClusterState state) {
-    return state.logs().get(partition) instanceof ClusterState.Log log
-        && entry.offset() < log.start();
   }
 
   /// Repeats the commit of each transaction that either cluster has begun.
