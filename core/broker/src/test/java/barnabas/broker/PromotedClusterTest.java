@@ -60,7 +60,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// How a cluster that has been a standby treats the clients of its source.
+/// The rules of a former standby for the clients of its source.
 class PromotedClusterTest {
   private static final String TOPIC = "flights";
   private static final Uuid FORMER_ID = new Uuid(7, 7);

@@ -49,7 +49,7 @@ public final class LastCommits {
     }
   }
 
-  /// What has changed since [#applied], by id. A forgotten commit has the producer id -1.
+  /// The changes since [#applied], by id. A forgotten commit has the producer id -1.
   public List<ImportedCommit> changes() {
     return changed.stream()
         .map(id -> new ImportedCommit(id, commitOf(id).id(), commitOf(id).epoch()))
@@ -85,7 +85,7 @@ public final class LastCommits {
     return ids.getOrDefault(id, History.NONE).commit;
   }
 
-  /// What is known of a transactional id.
+  /// The known state of a transactional id.
   ///
   /// @param last its last record
   /// @param isReused whether the epoch of that transaction has had an earlier one

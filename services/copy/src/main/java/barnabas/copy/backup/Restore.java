@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What a user wants restored, and the checks before a [RestoreRun].
+/// A user's request for a restore, and the checks before a [RestoreRun].
 ///
 /// @param id null for the newest backup, or the first one after `untilMs`
 /// @param untilMs `Long.MAX_VALUE` for all of the backup

@@ -31,7 +31,7 @@ record RestorePoint(long timeMs, boolean isChosen, Map<Manifest.StoredPartition,
         || (!isChosen && batch.baseOffset() < partition.settledOffset());
   }
 
-  /// Where a partition's records end: before the first one that is later than a chosen time, but
+  /// The end of a partition's records: before the first one that is later than a chosen time, but
   /// not before the last transaction that counts.
   long endOffset(Manifest.StoredPartition partition, Repository repository) {
     return isChosen

@@ -163,7 +163,7 @@ public final class Endpoint implements AutoCloseable {
                             || !(now.id().isZero() || now.id().equals(each.topicId()))));
   }
 
-  /// How many threads may work with [#another] endpoint at once.
+  /// The number of threads that may work with [#another] endpoint at once.
   public int threads() {
     return threads;
   }

@@ -122,7 +122,7 @@ public final class Histories {
     return all;
   }
 
-  /// What identifies a batch in both clusters.
+  /// The fields that identify a batch in both clusters.
   private record LastBatch(
       long baseOffset, boolean isEmpty, long timestampMs, long producerId, long crc) {}
 

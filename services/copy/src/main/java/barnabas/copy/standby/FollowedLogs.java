@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// first that must wait, and all later ones of its partition, are staged until the next point is
 /// stored.
 final class FollowedLogs {
-  /// Which appends of a round wait for its point.
+  /// The appends of a round that wait for its point.
   enum Waiting {
     /// There is no point to protect.
     NONE,

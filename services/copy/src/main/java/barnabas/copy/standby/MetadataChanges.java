@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What turns the standby's topics and settings into those of a point. Applying it again changes
-/// nothing.
+/// The changes that turn the standby's topics and settings into those of a point. Applying them
+/// again changes nothing.
 ///
 /// @param deletions the ids of the standby's topics that the source has deleted
 /// @param topics the source's topics that the standby lacks, or has with fewer partitions or other

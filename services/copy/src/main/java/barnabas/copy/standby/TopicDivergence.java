@@ -181,7 +181,7 @@ public record TopicDivergence(
     }
   }
 
-  /// Where a promotion has separated the partitions of two topics.
+  /// The offsets at which a promotion has separated the partitions of two topics.
   private record Fork(long end, long stableEnd) {
 
     /// No promotion has, or its offsets did not fit into the config. Only the batches can tell.

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a cluster has besides topics and groups: ACLs, quotas, passwords, and the configs of groups
+/// A cluster's state besides topics and groups: ACLs, quotas, passwords, and the configs of groups
 /// and of all brokers. Each setting is the metadata event that sets it.
 ///
 /// A further kind needs a case in [#keyOf], [#removalOf] and [SettingsAdmin#apply].

@@ -22,7 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// How far a copy has come. Each transaction writes it with the copied records
+/// The progress of a copy. Each transaction writes it with the copied records
 /// (docs/format/topic-copy.md). The lists have an offset for each partition.
 ///
 /// @param starts in the source, where the first run began

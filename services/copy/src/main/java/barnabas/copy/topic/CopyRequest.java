@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a user asks of a [TopicCopy].
+/// A user's request for a [TopicCopy].
 ///
 /// @param partitions of the target; 0 for those that it has, or else for the source's
 /// @param replicationFactor of a new target; 0 for the source's

@@ -39,7 +39,7 @@ record CopySource(Endpoint cluster, TopicDefinition topic, CopyRequest request) 
     return List.copyOf(cluster.startOffsets(topic.partitions()).values());
   }
 
-  /// Where the first run begins.
+  /// The start offsets of the first run.
   List<Long> firstOffsets(CopyRange range) {
     List<Long> starts = startOffsets();
     List<Long> ends = stableOffsets();
@@ -66,7 +66,7 @@ record CopySource(Endpoint cluster, TopicDefinition topic, CopyRequest request) 
                 : firstSince(since, index, nearby.get(index), ends.get(index)));
   }
 
-  /// Where this run ends. A transaction that is open now gets some time to end.
+  /// The end offsets of this run. A transaction that is open now gets some time to end.
   List<Long> endOffsets(CopyRange range) {
     SortedMap<TopicPartition, Long> ends = cluster.endOffsets(topic.partitions());
     ends.replaceAll((partition, end) -> range.end(partition.partition(), end));
@@ -91,7 +91,7 @@ record CopySource(Endpoint cluster, TopicDefinition topic, CopyRequest request) 
         .records();
   }
 
-  /// Where a run continues after an earlier one.
+  /// The offsets at which a run continues after an earlier one.
   List<Long> resumedOffsets(CopyProgress progress, List<Long> ends) {
     List<Long> starts = startOffsets();
     Map<TopicPartition, Long> present = cluster.endOffsets(topic.partitions());

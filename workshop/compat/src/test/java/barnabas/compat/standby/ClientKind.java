@@ -1,7 +1,7 @@
 package barnabas.compat.standby;
 
-/// What a client of [StandbyClientsTest] does. Readers have the topic `in`, and writers a topic of
-/// their own name.
+/// The work of a client of [StandbyClientsTest]. Readers have the topic `in`, and writers a topic
+/// of their own name.
 enum ClientKind {
   /// A member of a group with the classic protocol.
   CLASSIC,
