@@ -250,19 +250,13 @@ class StandbyPointTest {
     var node = new OneNode(world);
     String oldest = take(node.caller(), PLAIN).mark();
     var old = new Uuid(1, 2);
-    node.caller().call(PrepareBackupRequest.DEFAULT.withNextMark(old), PrepareBackupResponse.class);
+    appendMarks(node, old.toString());
     long index = take(node.caller(), PLAIN).metadataIndex();
-    String others =
+    appendMarks(
+        node,
         IntStream.range(0, 300)
             .mapToObj(id -> new HistoryMarks.Mark(id, index + 1).text())
-            .collect(Collectors.joining(","));
-    var append =
-        new AlterConfigs.Operation(Configs.BACKUP_MARKS, AlterConfigs.ChangeKind.APPEND, others);
-    node.submit(
-        new AlterConfigs(
-            List.of(new AlterConfigs.Change(ConfigResource.ALL_BROKERS, List.of(append))),
-            false,
-            false));
+            .collect(Collectors.joining(",")));
     node.stop();
     node.start();
 
@@ -275,6 +269,17 @@ class StandbyPointTest {
         .isEqualTo(DIFFERENT);
     assertThat(check(node.caller(), old.toString())).isEqualTo(EQUAL);
     assertThat(check(node.caller(), new Uuid(3, 4).toString())).isEqualTo(DIFFERENT);
+  }
+
+  @Test
+  void theBackupCommandOfRelease05IsRefused() {
+    var node = new OneNode(world);
+    var request = PrepareBackupRequest.DEFAULT.withNextMark(new Uuid(1, 2));
+
+    var response = node.caller().call(request, PrepareBackupResponse.class);
+
+    assertThat(response.errorCode()).isEqualTo(ErrorCode.UNSUPPORTED_VERSION.code());
+    assertThat(HistoryMarks.of(node.image()).elements()).isEmpty();
   }
 
   @Test
@@ -390,5 +395,15 @@ class StandbyPointTest {
     var point = caller.call(request, TakeStandbyPointResponse.class);
     assertThat(ErrorCode.of(point.errorCode())).as(point.errorMessage()).isEqualTo(ErrorCode.NONE);
     return point;
+  }
+
+  private static void appendMarks(OneNode node, String elements) {
+    var append =
+        new AlterConfigs.Operation(Configs.BACKUP_MARKS, AlterConfigs.ChangeKind.APPEND, elements);
+    node.submit(
+        new AlterConfigs(
+            List.of(new AlterConfigs.Change(ConfigResource.ALL_BROKERS, List.of(append))),
+            false,
+            false));
   }
 }
