@@ -1,6 +1,5 @@
 package barnabas.tools.records;
 
-
 import barnabas.admin.connection.BlockingAdmin;
 import barnabas.admin.connection.MissingTopics;
 import barnabas.admin.connection.ToolLoop;
