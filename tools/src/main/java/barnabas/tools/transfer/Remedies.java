@@ -11,7 +11,9 @@ public final class Remedies {
   /// A failure's message, with the advice for its cause if it has one.
   public static String explain(ToolFailure failure) {
     String fact = String.valueOf(failure.getMessage());
-    return failure instanceof CopyFailure typed ? explain(typed.kind(), fact) : fact;
+    return failure instanceof CopyFailure typed
+        ? (explain(typed.kind(), fact) + " " + typed.suggestion()).stripTrailing()
+        : fact;
   }
 
   static String explain(Cause cause, String fact) {
@@ -49,6 +51,7 @@ public final class Remedies {
       case NO_WHOLE_SUCCESSOR -> "make a backup with --full first, or give --force";
       case SHARED_DAMAGE -> "make the next one with --full";
       case NO_SUCH_BACKUP -> "'./barnabas backup list' shows them";
+      case IN_OTHER_BACKUP -> "the newest that has the selected topics is --backup";
       case NOT_ENCRYPTED -> "leave out --password-file, or back up to an empty destination";
       case ENCRYPTED -> "give --password-file FILE";
       case OTHER_TOPICS -> "only --settings would restore users, ACLs, quotas and configs";

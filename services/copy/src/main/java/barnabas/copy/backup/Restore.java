@@ -6,6 +6,7 @@ import barnabas.admin.records.Retention;
 import barnabas.admin.text.Counts;
 import barnabas.admin.text.ToolFailure;
 import barnabas.copy.cluster.Cause;
+import barnabas.copy.cluster.CopyFailure;
 import barnabas.copy.cluster.Endpoint;
 import barnabas.copy.cluster.Report;
 import barnabas.copy.cluster.TopicDefinition;
@@ -155,7 +156,7 @@ public record Restore(
     try {
       requireTopics(manifest);
     } catch (ToolFailure missing) {
-      throw new ToolFailure(missing.getMessage() + otherBackup(repository));
+      throw withOtherBackup(missing, repository);
     }
     SortedMap<String, Manifest.StoredTopic> wanted = new TreeMap<>();
     for (Manifest.StoredTopic topic : manifest.ordinaryTopics()) {
@@ -176,16 +177,17 @@ public record Restore(
         "backup " + manifest.id());
   }
 
-  private String otherBackup(Repository repository) {
+  private ToolFailure withOtherBackup(ToolFailure missing, Repository repository) {
     for (String other : repository.ids().reversed()) {
       try {
         requireTopics(repository.manifest(other));
-        return "; the newest that has the selected topics is the backup " + other;
+        return new CopyFailure(
+            Cause.IN_OTHER_BACKUP, missing.code(), String.valueOf(missing.getMessage()), other);
       } catch (ToolFailure _) {
         // An older one may have the topics, and be readable.
       }
     }
-    return "";
+    return missing;
   }
 
   private void keepExpired(

@@ -8,6 +8,7 @@ public final class CopyFailure extends ToolFailure {
   private static final long serialVersionUID = 1L;
 
   private final Cause kind;
+  private final String suggestion;
 
   public CopyFailure(Cause kind, String fact) {
     this(kind, ErrorCode.NONE, fact);
@@ -15,8 +16,18 @@ public final class CopyFailure extends ToolFailure {
 
   /// @param code a retriable one if waiting may help
   public CopyFailure(Cause kind, ErrorCode code, String fact) {
+    this(kind, code, fact, "");
+  }
+
+  /// @param suggestion a value that would work, such as the id of another backup; empty for none
+  public CopyFailure(Cause kind, ErrorCode code, String fact, String suggestion) {
     super(code, fact);
     this.kind = kind;
+    this.suggestion = suggestion;
+  }
+
+  public String suggestion() {
+    return suggestion;
   }
 
   public Cause kind() {
