@@ -137,6 +137,11 @@ public final class Partition {
     return log() instanceof PartitionLog log ? replica.startOffset(log) : 0;
   }
 
+  /// See [Leader#lowWatermark]; 0 unless this broker is the leader.
+  public long lowWatermark() {
+    return role() instanceof Role.Leading(Leader leader) ? leader.lowWatermark() : 0;
+  }
+
   /// Null unless its topic is tiered and its log is open.
   public @Nullable Tiers tiers() {
     return replica.settings().tier().enabled() && log() instanceof PartitionLog log

@@ -98,7 +98,7 @@ record StandbyProblems(StandbyState state, StandbyRow row, long ageMsMax) {
               SUBJECT,
               "The copy of %s has a fault".formatted(source),
               state.trouble(),
-              "Do what the copier reports; it then goes on by itself.  './barnabas standby drill' checks whether a promotion would work."));
+              "Do what the copier reports; it then goes on by itself. './barnabas standby drill' checks whether a promotion would work."));
     }
     return List.of();
   }

@@ -99,7 +99,8 @@ public record PointAnswers(
                   after.endOffset(),
                   before.purgedOffset(),
                   state.leaderEpoch(),
-                  replacedBeforeEpoch(state))
+                  replacedBeforeEpoch(state),
+                  before.lowWatermark())
               : PointPartition.DEFAULT);
     }
     return partitions;

@@ -108,7 +108,8 @@ public final class PointQueries {
                     each.leadership().leaderEpoch(),
                     each.startOffset(),
                     each.highWatermark(),
-                    each.purgedOffset()));
+                    each.purgedOffset(),
+                    each.lowWatermark()));
           }
         },
         () -> done.accept(found));

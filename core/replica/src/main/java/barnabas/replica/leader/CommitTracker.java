@@ -274,7 +274,7 @@ public final class CommitTracker {
     return leadership.hasMinIsr(inSyncReplicasMin);
   }
 
-  private long lowWatermark() {
+  long lowWatermark() {
     return followers == null ? log.startOffset() : followers.lowWatermark();
   }
 

@@ -144,6 +144,11 @@ public final class Leader {
     return committed.readableEnd(true);
   }
 
+  /// No replica that may be elected begins before this offset, so no later leader does.
+  public long lowWatermark() {
+    return Math.min(replica.startOffset(log), commits.lowWatermark());
+  }
+
   /// See [CommitTracker#isEstablished].
   public boolean isEstablished() {
     return commits.isEstablished();

@@ -184,7 +184,8 @@ public final class ImportRun {
     SortedMap<TopicPartition, PointPartition> goals = new TreeMap<>();
     for (var end : source.endOffsets(starts.keySet()).entrySet()) {
       long start = requireNonNull(starts.get(end.getKey()));
-      goals.put(end.getKey(), new PointPartition(start, end.getValue(), 0, Integer.MAX_VALUE, 0));
+      goals.put(
+          end.getKey(), new PointPartition(start, end.getValue(), 0, Integer.MAX_VALUE, 0, start));
     }
     aimed = followers.aim(from, to, goals, (each, log) -> resume(each, log, starts));
     aimed.forEach(each -> ImportLane.require(each.partition, each.fault()));

@@ -98,9 +98,21 @@ public final class PartitionFollower {
     return fault;
   }
 
+  /// Compares the goal with an earlier low watermark of the source, which no election takes back.
+  public void requireDeletedBefore(long lowWatermark) {
+    if (fault == null && goal.startOffset() < lowWatermark) {
+      fault = Comparison.different(goal.startOffset(), "it has records again that it had deleted");
+    }
+  }
+
   /// Lets the copy delete the records that the source had deleted at the goal.
   public void raiseStart(Consumer<Append> sink) {
-    long next = Math.min(goal.startOffset(), endOffset);
+    raiseStart(goal.startOffset(), sink);
+  }
+
+  /// The same, but not beyond an offset.
+  public void raiseStart(long limit, Consumer<Append> sink) {
+    long next = Math.min(limit, endOffset);
     if (next > startOffset && fault == null) {
       startOffset = next;
       sink.accept(new Append(endOffset, startOffset, List.of()));

@@ -23,6 +23,7 @@ import barnabas.wire.TakeStandbyPointResponse.PointPartition;
 import barnabas.wire.Uuid;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +129,7 @@ final class Copier {
     Map<TopicPartition, Proof> covered =
         last == null ? Map.of() : new PointTopics(metadata.copies().values()).ends(last);
     List<PartitionFollower> followers = logs.aim(point, goals, isProven ? covered : Map.of());
+    compareStarts(followers);
     requireNoFault(followers, covered);
     mark = point.response().mark();
 
@@ -176,6 +178,20 @@ final class Copier {
               "metadata",
               "after its brokers' restarts, nothing shows that they have not started on older files");
     };
+  }
+
+  /// A source that has lost nothing but a deletion of old records has the same ends as before.
+  private void compareStarts(List<PartitionFollower> followers) {
+    Map<Uuid, List<Long>> earlier = new HashMap<>();
+    if (last != null) {
+      last.topics().forEach(each -> earlier.put(each.topicId(), each.lowWatermarks()));
+    }
+    for (PartitionFollower each : followers) {
+      List<Long> starts = earlier.getOrDefault(each.sourceId, List.of());
+      if (each.partition.partition() < starts.size()) {
+        each.requireDeletedBefore(starts.get(each.partition.partition()));
+      }
+    }
   }
 
   private static long backlog(List<PartitionFollower> followers) {
@@ -235,9 +251,13 @@ final class Copier {
                   partition.topic(),
                   _ ->
                       new CoveredTopic(
-                          originals.idOf(partition), new ArrayList<>(), new ArrayList<>()));
+                          originals.idOf(partition),
+                          new ArrayList<>(),
+                          new ArrayList<>(),
+                          new ArrayList<>()));
           topic.endOffsets().add(goal.endOffset());
           topic.leaderEpochs().add(goal.leaderEpoch());
+          topic.lowWatermarks().add(goal.lowWatermark());
         });
     List<DecidedCommit> commits = new ArrayList<>();
     for (PointCommit each : point.response().commits()) {

@@ -124,7 +124,10 @@ final class FollowedLogs {
         aimed.stream().allMatch(PartitionFollower::isAtGoal),
         "a point needs all its records",
         claim.state());
-    aimed.forEach(each -> each.raiseStart(append -> take(each, append, Waiting.ALL)));
+    for (PartitionFollower each : aimed) {
+      // An election may take back a deletion that not all replicas have made.
+      each.raiseStart(each.goal().lowWatermark(), append -> take(each, append, Waiting.ALL));
+    }
     staged.clear();
   }
 

@@ -23,14 +23,14 @@ final class Pairing {
   /// standby. The ids of its topics still tell.
   static boolean follows(Site cluster, Site other) {
     StandbyState state = cluster.state();
-    if (follows(state, other.state())) {
-      return true;
-    }
+    return follows(state, other.state()) || (state.hasBeenStandby() && hasTopicOf(cluster, other));
+  }
+
+  private static boolean hasTopicOf(Site cluster, Site other) {
     Set<String> ids = new HashSet<>();
     TopicDefinition.withoutConfigs(other.endpoint(), Site::isCopied)
         .forEach(each -> ids.add(each.id()));
-    return state.hasBeenStandby()
-        && cluster.topics().values().stream().map(PointTopics::originOf).anyMatch(ids::contains);
+    return cluster.topics().values().stream().map(PointTopics::originOf).anyMatch(ids::contains);
   }
 
   /// Whether one of them has followed the other, or both have followed the same cluster.

@@ -21,7 +21,9 @@ class LastPointTest {
         LastPoint.damaged(
             StagedPoint.DEFAULT
                 .withTopics(
-                    List.of(new StagedPoint.CoveredTopic(id, List.of(5L, 5L), List.of(3, 4))))
+                    List.of(
+                        new StagedPoint.CoveredTopic(
+                            id, List.of(5L, 5L), List.of(3, 4), List.of())))
                 .withCommits(List.of(reached, new StagedPoint.DecidedCommit(id, 1, 7, 0))));
     var ends = Map.of(new TopicPartition("t", 0), 5L, new TopicPartition("t", 1), 4L);
 

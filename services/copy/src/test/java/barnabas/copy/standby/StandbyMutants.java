@@ -39,6 +39,7 @@ class StandbyMutants {
   @ParameterizedTest
   @CsvSource({
     "copy.standby.Copier, requireSameHistory, aRollbackThatLosesOnlyASettingStopsThePoints",
+    "copy.standby.Copier, compareStarts, aRollbackThatLosesOnlyADeletionOfRecordsStopsThePoints",
     "copy.standby.Copier, hasChange, noRecordArrivesBeforeASettingOrASchemaThatCameBeforeIt",
     "copy.standby.Promotion, applyPoint, noRecordArrivesBeforeASettingOrASchemaThatCameBeforeIt",
     "copy.log.Append, hasGap, noPointLacksARecordThatCompactionRemovesDuringItsRound",

@@ -130,7 +130,8 @@ class StandbyOperationsTest extends OperationsFixture {
     long producerId = cluster.begun.getFirst().getValue().producerId();
     var point =
         StagedPoint.DEFAULT
-            .withTopics(List.of(new StagedPoint.CoveredTopic(topicId, List.of(0L), List.of(0))))
+            .withTopics(
+                List.of(new StagedPoint.CoveredTopic(topicId, List.of(0L), List.of(0), List.of())))
             .withCommits(List.of(new StagedPoint.DecidedCommit(topicId, 0, producerId, 1)));
     Site site = new SimulatedCommand(world.node("promotion"), System.err).site(cluster.nodes, "");
 

@@ -115,7 +115,7 @@ class StandbyRoleTest {
   void aPointHasNoEndFromALeaderThatWasDeposedMeanwhile() {
     Topic input = cluster.image().topic(INPUT.topic());
     PartitionState before = input.partitions().getFirst();
-    List<LogEnd> ends = List.of(new LogEnd(input.id(), 0, before.leaderEpoch(), 0, 7, 0));
+    List<LogEnd> ends = List.of(new LogEnd(input.id(), 0, before.leaderEpoch(), 0, 7, 0, 0));
     var answers =
         new PointAnswers("", List.of(), ends, Map.of(Order.RECORDS, ends), List.of(), List.of());
     assertThat(endOfInput(answers)).isEqualTo(7);

@@ -54,6 +54,24 @@ class StandbyStateTest extends OperationsFixture {
   }
 
   @Test
+  void aRollbackThatLosesOnlyADeletionOfRecordsStopsThePoints() {
+    start(3, 1);
+    write(ORDERS, 5);
+    pair.follow();
+    pair.follow();
+    pair.takeSnapshot(pair.primary);
+    pair.change(east -> east.deleteRecords(ORDERS, 3));
+    pair.follow();
+    pair.stopCopier();
+
+    pair.rollBack(pair.primary);
+
+    assertThat(pair.follow()).isFalse();
+    assertThat(pair.rejoin()).isEmpty();
+    assertThat(pair.follow()).isTrue();
+  }
+
+  @Test
   void aUserWhoIsRevokedJustBeforeTheLastPointStaysRevoked() {
     start(1, 1);
     pair.change(east -> east.setPassword("revoked"));
