@@ -1,5 +1,8 @@
 package barnabas.log;
 
+import static java.util.Objects.requireNonNull;
+
+import barnabas.log.cache.SegmentTail;
 import barnabas.log.file.LogId;
 import barnabas.log.journal.JournalEntry;
 import java.io.IOException;
@@ -73,8 +76,8 @@ final class Append implements JournalEntry {
   }
 
   @Override
-  public Target target() {
-    return segment;
+  public long endOffset() {
+    return endOffset;
   }
 
   @Override
@@ -83,9 +86,19 @@ final class Append implements JournalEntry {
   }
 
   @Override
-  public void durable() {
-    inJournal = true;
-    queue.advance();
+  public void cached(int length, long chainPosition) {
+    requireNonNull(segment.tail()).addFrame(length, chainPosition);
+  }
+
+  @Override
+  public void durable(int end, long address, boolean isWhole) {
+    if (segment.tail() instanceof SegmentTail tail) {
+      tail.journaled(end, address, isWhole ? endOffset : baseOffset);
+    }
+    if (isWhole) {
+      inJournal = true;
+      queue.advance();
+    }
   }
 
   @Override

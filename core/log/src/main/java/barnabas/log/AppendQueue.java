@@ -3,38 +3,40 @@ package barnabas.log;
 import barnabas.log.cache.SegmentTail;
 import barnabas.log.cache.SegmentTail.Priority;
 import barnabas.log.cache.WriteCache;
+import barnabas.log.file.Backlog;
 import barnabas.log.file.LogId;
-import barnabas.log.journal.JournalWriter;
-import barnabas.log.journal.SectorRemainder;
+import barnabas.log.file.SegmentExtent;
 import barnabas.record.BatchHeader;
 import barnabas.record.RecordBatches;
 import barnabas.world.Countdown;
-import barnabas.world.Folder;
 import barnabas.world.Invariant;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Moves a log's appends into the write cache, in order, and reports the *safe offset*, up to which
 /// they may be acknowledged. Owned by the log's loop.
 ///
-/// An append is durable once it is in the journal or synced in its segment; its [Route] says which.
+/// An append is durable once it is in the journal. A large one bypasses the journal and is synced
+/// in its segment, unless it follows a backlog that would have to be sorted first.
+///
 /// With `flush.messages` above 1 it is safe earlier, once it is flushed. Transactional records and
 /// markers must always be durable: otherwise a crash could lose this partition's part of a
 /// transaction while the other partitions keep theirs.
 final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
-  /// Bounds the error of [#measureWaiting] if one large record follows many small ones.
-  private static final int WAITING_APPENDS_MAX = 1024;
+
+  private static final Logger LOG = LoggerFactory.getLogger(AppendQueue.class);
 
   private final LogState state;
   private final LogOffsets offsets;
+  private final Segments segments;
   private final LogEnvironment environment;
   private final Loop loop;
   private final DurableEndNotes notes;
@@ -50,7 +52,7 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
   /// Appends of transactions that are not durable yet.
   private final ArrayDeque<Append> transactional = new ArrayDeque<>(0);
 
-  /// The tails whose files are not synced, oldest first.
+  /// The tails that are not synced, oldest first.
   private final List<SegmentTail> unsynced = new ArrayList<>(0);
 
   private final List<Runnable> idleTasks = new ArrayList<>(0);
@@ -64,16 +66,18 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
   private long relaxedRecords;
   private Loop.Timer flushTimer = Loop.Timer.NONE;
 
-  /// The most bytes that waited to be durable at the last appends; older peaks fade.
-  private long waitingBytes;
-
-  private @Nullable Segment committing;
   private boolean admissionPending;
   private boolean following;
+  private boolean journaledLast;
 
   AppendQueue(
-      LogState state, LogEnvironment environment, DurableEndNotes notes, Listener listener) {
+      LogState state,
+      Segments segments,
+      LogEnvironment environment,
+      DurableEndNotes notes,
+      Listener listener) {
     this.state = state;
+    this.segments = segments;
     this.offsets = state.offsets();
     this.environment = environment;
     this.loop = environment.loop();
@@ -171,11 +175,20 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
     return (tail != null && !tail.isSynced()) || firstWaiting(segment) != null;
   }
 
-  /// The number of a segment's bytes that are in its file.
-  int flushedBytes(Segment segment) {
+  /// The number of a segment's bytes that a task finds by its name.
+  int storedBytes(Segment segment) {
     SegmentTail tail = segment.tail();
     Append first = firstWaiting(segment);
-    return tail != null ? tail.flushedBytes() : first != null ? first.position : segment.size();
+    return tail != null ? tail.storedBytes() : first != null ? first.position : segment.size();
+  }
+
+  /// Gives the recovered segments that are not sorted their tails.
+  void adopt(List<Backlog> backlogs) {
+    for (Backlog each : backlogs) {
+      Segment segment = segments.holding(each.segmentBase());
+      segment.tail(new SegmentTail(environment.cache(), log(), segment.extent(), each, this));
+      segment.track(environment.journal());
+    }
   }
 
   /// Records before this offset are synced in their files.
@@ -288,19 +301,36 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
     environment.failed(state, cause);
   }
 
+  /// Consumers rarely read a follower.
   @Override
-  public boolean hasReaders() {
-    return state.reads().areRecent(loop.nanos());
+  public boolean wantsPageCache(boolean areNewest) {
+    return state.reads().areLagging(loop.nanos())
+        || (areNewest && !following && state.settings().synced() && journaledLast);
   }
 
   @Override
-  public boolean hasLaggingReaders() {
-    return state.reads().areLagging(loop.nanos());
+  public boolean beginUseOfNames(Runnable retry) {
+    SwapGate gate = segments.gate();
+    boolean isOpen = !gate.hasSwap();
+    gate.enter(
+        () -> {
+          if (!isOpen) {
+            loop.post(retry);
+            gate.leave();
+          }
+        });
+    return isOpen;
   }
 
   @Override
-  public boolean isFollowing() {
-    return following;
+  public void endUseOfNames() {
+    segments.gate().leave();
+  }
+
+  @Override
+  public void missedBytes(long segmentBase) {
+    LOG.error("{}: batches of segment {} are damaged in the journal", state.name(), segmentBase);
+    segments.holding(segmentBase).markUnverified(segmentBase, offsets.written());
   }
 
   @Override
@@ -313,39 +343,8 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
     listener.flushed();
   }
 
-  @Override
-  public void journal(
-      SegmentTail tail, int position, ByteBuffer bytes, long endOffset, Runnable done) {
-    Segment segment = Objects.requireNonNull(committing);
-    Invariant.check(segment.tail() == tail, "only the newest segment may leave a remainder", log());
-    Runnable journaled =
-        () -> {
-          done.run();
-          advanceByFiles();
-        };
-    environment
-        .journal()
-        .append(
-            new SectorRemainder(
-                log(),
-                segment.baseOffset(),
-                segment,
-                position,
-                bytes,
-                endOffset,
-                offsets.synced(),
-                journaled));
-  }
-
-  /// Earlier segments are synced whole.
-  private void commit(Segment segment) {
-    committing = segment;
-    unsynced.subList(0, unsynced.size() - 1).forEach(tail -> tail.sync(Priority.URGENT));
-    unsynced.getLast().commit();
-  }
-
   private void advanceByFiles() {
-    long durable = unsynced.isEmpty() ? offsets.written() : unsynced.getFirst().durableOffset();
+    long durable = fileSyncedOffset();
     if (durable > offsets.synced() && !state.isClosed()) {
       offsets.synced(durable);
       environment.noteSoon(notes);
@@ -377,20 +376,35 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
       ofTransaction |= isOfTransaction(batch);
     }
     following = append.released != null;
-    SegmentTail tail = cache(append);
+    SegmentTail tail = tailOf(append);
+    boolean mustSync = ofTransaction || state.settings().synced();
+    // The journal can't make a record durable that follows one whose sync was put off.
+    journaledLast =
+        relaxedEnd <= offsets.synced()
+            && ((mustSync && environment.journal().accepts(append.size)) || tail.hasBacklog());
+    tail.grow(append.position, append.size, append.endOffset);
+    offsets.written(append.endOffset);
+    if (ofTransaction) {
+      transactional.addLast(append);
+    }
+    if (journaledLast) {
+      notes.notedByAppend();
+      journaled.addLast(append);
+      append.segment.track(environment.journal());
+      environment.journal().append(append);
+    } else {
+      tail.addBypassing(append.bytes);
+      if (mustSync) {
+        syncSegment(append);
+      } else {
+        flushRelaxed(append);
+      }
+    }
     if (append.baseOffset < syncWanted) {
       tail.sync(Priority.NEXT);
     }
     if (!idleTasks.isEmpty()) {
       tail.sync(Priority.URGENT);
-    }
-    if (ofTransaction) {
-      transactional.addLast(append);
-    }
-    if (ofTransaction || state.settings().synced()) {
-      makeDurable(append);
-    } else {
-      flushRelaxed(append);
     }
     release(append);
   }
@@ -399,44 +413,21 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
     return batch.isTransactional();
   }
 
-  /// Copies an append to its segment's tail, from where it can be read.
-  private SegmentTail cache(Append append) {
+  private SegmentTail tailOf(Append append) {
     Invariant.ordered(
         append.baseOffset, offsets.written(), "appends must be written without gaps", log());
     Segment segment = append.segment;
     SegmentTail tail = segment.tail();
     if (tail == null) {
-      tail =
-          new SegmentTail(
-              environment.cache(), segment.file(), append.position, append.baseOffset, this);
+      var before = new SegmentExtent(segment.baseOffset(), append.position, append.baseOffset);
+      tail = new SegmentTail(environment.cache(), log(), before, null, this);
       segment.tail(tail);
     }
     if (tail.isSynced()) {
       unsynced.add(tail);
       notes.renewAtReclaim();
     }
-    tail.append(append.position, append.bytes, append.endOffset);
-    offsets.written(append.endOffset);
     return tail;
-  }
-
-  private void makeDurable(Append append) {
-    JournalWriter journal = environment.journal();
-    boolean journalable = relaxedEnd <= offsets.synced() && journal.accepts(append.size);
-    if (journalable) {
-      measureWaiting(append);
-    }
-    // A commit needs a journal that takes its remainder.
-    long gathered = journal.accepts(Folder.SECTOR_BYTES) ? waitingBytes : 0;
-    switch (Route.of(journalable, gathered, environment.disk().device())) {
-      case JOURNAL -> {
-        notes.notedByAppend();
-        journaled.addLast(append);
-        journal.append(append);
-      }
-      case COMMIT -> commit(append.segment);
-      case SEGMENT -> syncSegment(append);
-    }
   }
 
   /// A replica that catches up must not take the device from the producers.
@@ -447,13 +438,6 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
       relaxedEnd = append.endOffset;
       unsynced.forEach(tail -> tail.sync(Priority.BACKGROUND));
     }
-  }
-
-  /// Assumes that the waiting records are as large as those of the newest append.
-  private void measureWaiting(Append append) {
-    long appends = (append.endOffset - offsets.synced()) / (append.endOffset - append.baseOffset);
-    long bytes = Math.min(appends, WAITING_APPENDS_MAX) * append.size;
-    waitingBytes = Math.max(bytes, waitingBytes - waitingBytes / 16);
   }
 
   private void flushRelaxed(Append append) {

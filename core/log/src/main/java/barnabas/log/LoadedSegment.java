@@ -10,8 +10,10 @@ import barnabas.log.file.LogId;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentExtent;
+import barnabas.log.file.SegmentFile;
 import barnabas.log.file.SegmentScan;
 import barnabas.log.file.SegmentTimes;
+import barnabas.wire.Reader;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
@@ -34,8 +36,8 @@ record LoadedSegment(DiskFile file, BlockBuilder blocks, SegmentTimes times, Lis
     long base = facts.baseOffset();
     String path = LogFiles.segment(log, base);
     DiskFile file = facts.size() > 0 ? LogTasks.reopen(folder, path) : folder.open(path);
-    try {
-      return load(folder, log, facts, epochs, path, file);
+    try (SegmentFile bytes = SegmentFile.of(folder, log, base, file, Reader.NO_BYTES)) {
+      return load(folder, log, facts, epochs, bytes, file);
     } catch (IOException unreadable) {
       file.close();
       throw unreadable;
@@ -47,14 +49,14 @@ record LoadedSegment(DiskFile file, BlockBuilder blocks, SegmentTimes times, Lis
       LogId log,
       SegmentExtent facts,
       EpochHistory epochs,
-      String path,
+      SegmentFile bytes,
       DiskFile file)
       throws IOException {
     long base = facts.baseOffset();
     BlockTable table = BlockFile.read(folder, log, base, facts.size());
     BlockBuilder blocks = new BlockBuilder(log, base, table);
     SegmentEpochs written = new SegmentEpochs(folder, log, epochs, facts.nextOffset());
-    SegmentScan scan = new SegmentScan(file, base, facts.size(), blocks, written);
+    SegmentScan scan = new SegmentScan(bytes, base, facts.size(), blocks, written);
     scan.run(facts.nextOffset(), _ -> {});
     List<Damage> damages = new ArrayList<>(scan.damages());
     if (scan.endOffset() < facts.nextOffset()) {
@@ -70,7 +72,7 @@ record LoadedSegment(DiskFile file, BlockBuilder blocks, SegmentTimes times, Lis
     SegmentTimes times =
         facts.size() == 0
             ? SegmentTimes.NONE
-            : SegmentTimes.read(folder, path, file, blocks.maxTimestamp());
+            : SegmentTimes.read(bytes, bytes::times, blocks.maxTimestamp());
     return new LoadedSegment(file, blocks, times, damages);
   }
 }

@@ -434,6 +434,10 @@ final class LogChanges {
         Outcome.of(
             recovered -> {
               if (!state.isClosed()) {
+                if (recovered.endOffset() != state.offsets().end()
+                    || recovered.facts().startOffset() > state.offsets().start()) {
+                  environment.journal().erase(environment.loop().wallMs());
+                }
                 adopt(recovered);
               }
               segments.gate().swapped();
@@ -459,5 +463,6 @@ final class LogChanges {
     snapshots.restart(recovered.checkpoint());
     roller.restart();
     queue.restart();
+    queue.adopt(recovered.backlogs());
   }
 }

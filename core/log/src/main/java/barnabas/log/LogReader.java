@@ -1,18 +1,22 @@
 package barnabas.log;
 
+import static java.util.Objects.requireNonNull;
+
 import barnabas.log.cache.PinnedRange;
 import barnabas.log.cache.SegmentTail;
 import barnabas.log.file.BlockCheck;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.Damage;
+import barnabas.log.file.EpochHistory;
 import barnabas.log.file.ReadPlan;
+import barnabas.log.file.SegmentFile;
 import barnabas.log.producer.AbortedPageDamaged;
 import barnabas.wire.ErrorCode;
 import barnabas.wire.Payload;
+import barnabas.wire.Reader;
 import barnabas.wire.Refusal;
 import barnabas.world.DiskFile;
 import barnabas.world.Outcome;
-import barnabas.world.ReadableFile;
 import barnabas.world.ResourceExhaustion.DiskFull;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -105,8 +109,7 @@ final class LogReader {
     return !wanted.fromFile() && environment.cache().mayPin();
   }
 
-  /// Serves a range from the segment's tail, as far as it is there. While slow clients hold too
-  /// much of the cache, the range is flushed and served from the file.
+  /// Serves a range from the write cache, the segment's file or the journal.
   private void serve(
       Segment segment,
       ReadPlan.Range range,
@@ -120,31 +123,132 @@ final class LogReader {
     SegmentTail tail = segment.tail();
     int from = range.position();
     int to = from + range.size();
-    boolean cached = tail != null && to > tail.start() && mayUseCache(wanted);
-    state
-        .reads()
-        .record(
-            environment.loop().nanos(), wanted.fromFile() || tail == null || from < tail.start());
-    if (tail != null && cached) {
-      List<Payload> parts = tail.pin(Math.max(from, tail.start()), to).payloads();
-      if (from < tail.start()) {
-        parts.addFirst(slice(segment.file(), from, tail.start() - from));
+    int cachedFrom = tail == null ? to : Math.clamp(tail.start(), from, to);
+    state.reads().record(environment.loop().nanos(), wanted.fromFile() || from < cachedFrom);
+    if (tail != null
+        && cachedFrom < to
+        && (from == cachedFrom || segment.isInFile(cachedFrom))
+        && mayUseCache(wanted)) {
+      List<Payload> parts = tail.pin(cachedFrom, to).payloads();
+      if (from < cachedFrom) {
+        parts.addFirst(slice(segment.file(), from, cachedFrom - from));
       }
       result.accept(batches(range, Payload.of(parts)));
-    } else if (tail != null && to > tail.flushedBytes() && tail.isStalled()) {
-      result.accept(refused(new DiskFull(environment.disk().path())));
-    } else if (tail != null && to > tail.flushedBytes()) {
-      var flushed =
-          new ReadPlan.Request(
-              wanted.offset(),
-              wanted.maxBytes(),
-              range.nextOffset(),
-              wanted.firstWhole(),
-              wanted.purpose());
-      tail.flush(() -> environment.loop().post(() -> read(flushed, result, rounds)));
-    } else {
+    } else if (tail == null || segment.isInFile(to)) {
       result.accept(batches(range, slice(segment.file(), from, range.size())));
+    } else if (mayUseCache(wanted)) {
+      readUnsorted(segment, range, wanted, result, rounds);
+    } else if (!wanted.fromFile()
+        && from < cachedFrom
+        && !environment.cache().isPinnedForLong()
+        && wanted.purpose() == ReadPlan.Purpose.FETCH) {
+      result.accept(nothingAt(wanted.offset()));
+    } else {
+      // Slow clients hold too much memory, or the result is held for long.
+      tail.sort(
+          to,
+          () -> {
+            if (segment.isInFile(to)) {
+              environment
+                  .loop()
+                  .post(() -> read(wanted.before(range.nextOffset()), result, rounds));
+            } else {
+              result.accept(refused(new DiskFull(environment.disk().path())));
+            }
+          });
     }
+  }
+
+  /// Reads a range from the journal into the cache's memory.
+  private void readUnsorted(
+      Segment segment,
+      ReadPlan.Range whole,
+      ReadPlan.Request wanted,
+      Consumer<ReadResult> result,
+      int rounds) {
+    var shorter =
+        new ReadPlan.Request(
+            wanted.offset(),
+            Math.min(wanted.maxBytes(), ReadPlan.AHEAD_BYTES),
+            whole.nextOffset(),
+            true,
+            wanted.purpose());
+    ReadPlan.Range range =
+        ReadPlan.of(segment, shorter) instanceof ReadPlan.Range some ? some : whole;
+    SegmentTail tail = requireNonNull(segment.tail());
+    int from = range.position();
+    int to = from + range.size();
+    int cachedFrom = Math.clamp(tail.start(), from, to);
+    PinnedRange loaded = environment.cache().allocate(from, cachedFrom - from);
+    PinnedRange cached = tail.pin(cachedFrom, to);
+    Runnable release =
+        () -> {
+          loaded.release();
+          cached.release();
+        };
+    withBytes(
+        segment,
+        from,
+        cachedFrom,
+        bytes -> {
+          loaded.fill(bytes);
+          return !bytes.hasMissedBytes();
+        },
+        Outcome.of(
+            isIntact -> {
+              if (isIntact) {
+                List<Payload> parts = loaded.payloads();
+                parts.addAll(cached.payloads());
+                result.accept(batches(range, Payload.of(parts)));
+                return;
+              }
+              release.run();
+              // The check of the blocks names the damaged offsets.
+              segment.markUnverified(wanted.offset(), state.offsets().written());
+              read(wanted, result, rounds);
+            },
+            cause -> {
+              release.run();
+              failed(cause, segment, wanted, result, rounds);
+            }));
+  }
+
+  /// A disk task's work on a segment's bytes.
+  interface Reading<T> {
+    T run(SegmentFile bytes) throws IOException;
+  }
+
+  /// Reads a range of an open segment in a background task. The range must not be only in memory.
+  <T> void withBytes(Segment segment, int from, int to, Reading<T> reading, Outcome<T> outcome) {
+    DiskFile file = segment.file();
+    ByteBuffer entries =
+        segment.tail() instanceof SegmentTail tail ? tail.entries(from, to) : Reader.NO_BYTES;
+    OpenSegmentFiles files = environment.segmentFiles();
+    files.lease(file);
+    segment.checkBegun();
+    Runnable ended =
+        () -> {
+          files.endLease(file);
+          segment.checkEnded();
+        };
+    environment.runWith(
+        file,
+        ~state.id().lane(),
+        folder -> {
+          try (SegmentFile bytes =
+              SegmentFile.of(folder, state.id(), segment.baseOffset(), file, entries)) {
+            return reading.run(bytes);
+          }
+        },
+        Outcome.of(
+            value -> {
+              ended.run();
+              outcome.done(value);
+            },
+            cause -> {
+              ended.run();
+              outcome.failed(cause);
+            }));
   }
 
   private Payload slice(DiskFile file, int position, int size) {
@@ -159,7 +263,7 @@ final class LogReader {
   }
 
   /// Blocks that are verified are read only for their batches' positions, from the cache if
-  /// possible. Other blocks are read from the file, since a good cached copy says nothing about it.
+  /// possible. Other blocks are read from the disk, since a good cached copy says nothing about it.
   private void check(
       Segment segment,
       int from,
@@ -172,29 +276,31 @@ final class LogReader {
     boolean verified = blocks.stream().allMatch(block -> table.verified(block.index()));
     SegmentTail tail = segment.tail();
     int end = blocks.getLast().end();
-    int cachedFrom = tail == null ? end : verified ? tail.start() : tail.flushedBytes();
-    PinnedRange cached =
-        tail == null || end <= cachedFrom
-            ? null
-            : tail.pin(Math.max(cachedFrom, blocks.getFirst().position()), end);
-    DiskFile file = segment.file();
-    ReadableFile bytes = cached == null ? file : cached.after(file);
-    OpenSegmentFiles files = environment.segmentFiles();
-    files.lease(file);
-    segment.checkBegun();
+    int start = blocks.getFirst().position();
+    int cachedFrom =
+        tail == null
+            ? end
+            : Math.clamp(
+                verified ? tail.start() : Math.max(tail.start(), tail.storedBytes()), start, end);
+    PinnedRange cached = tail == null || cachedFrom == end ? null : tail.pin(cachedFrom, end);
     Runnable unpin =
         () -> {
-          files.endLease(file);
-          segment.checkEnded();
           if (cached != null) {
             cached.release();
           }
         };
-    BlockCheck check = new BlockCheck(bytes, state.id(), segment.baseOffset(), segments.epochs());
-    environment.runWith(
-        file,
-        ~state.id().lane(),
-        _ -> check.all(blocks),
+    EpochHistory epochs = segments.epochs();
+    withBytes(
+        segment,
+        start,
+        cachedFrom,
+        bytes ->
+            new BlockCheck(
+                    cached == null ? bytes : cached.after(bytes),
+                    state.id(),
+                    segment.baseOffset(),
+                    epochs)
+                .all(blocks),
         Outcome.of(
             found -> {
               unpin.run();

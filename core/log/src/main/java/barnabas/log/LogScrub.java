@@ -4,6 +4,7 @@ import barnabas.log.cache.SegmentTail;
 import barnabas.log.file.BlockCheck;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.Damage;
+import barnabas.log.file.EpochHistory;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.util.List;
@@ -23,7 +24,7 @@ public final class LogScrub {
   private final LogState state;
   private final Segments segments;
   private final SegmentCloser closer;
-  private final LogEnvironment environment;
+  private final LogReader reader;
 
   /// The next offset to scrub.
   private long offset;
@@ -33,11 +34,11 @@ public final class LogScrub {
 
   private long openedNanos;
 
-  LogScrub(LogState state, Segments segments, SegmentCloser closer, LogEnvironment environment) {
+  LogScrub(LogState state, Segments segments, SegmentCloser closer, LogReader reader) {
     this.state = state;
     this.segments = segments;
     this.closer = closer;
-    this.environment = environment;
+    this.reader = reader;
     this.offset = state.offsets().start();
   }
 
@@ -91,12 +92,12 @@ public final class LogScrub {
       return;
     }
     long bytes = blocks.getLast().end() - blocks.getFirst().position();
-    BlockCheck check =
-        new BlockCheck(segment.file(), state.id(), segment.baseOffset(), segments.epochs());
-    environment.runWith(
-        segment.file(),
-        ~state.id().lane(),
-        _ -> check.all(blocks),
+    EpochHistory epochs = segments.epochs();
+    reader.withBytes(
+        segment,
+        0,
+        0,
+        stored -> new BlockCheck(stored, state.id(), segment.baseOffset(), epochs).all(blocks),
         Outcome.of(
             found -> {
               offset = segment.baseOffset() + blocks.getLast().nextDelta();
@@ -108,16 +109,16 @@ public final class LogScrub {
             }));
   }
 
-  /// The closed blocks of the next chunk: at least one, if any is wholly in the file.
+  /// The closed blocks of the next chunk: at least one, if any is wholly stored.
   private List<BlockCheck.Block> blocks(Segment segment) {
     BlockTable table = segment.blocks().table();
     int first =
         table.holding((int) (Math.max(offset, segment.baseOffset()) - segment.baseOffset()));
     SegmentTail tail = segment.tail();
-    int flushedBytes = tail == null ? segment.size() : tail.flushedBytes();
+    int storedBytes = tail == null ? segment.size() : tail.storedBytes();
     int end = first;
     while (end < table.count()
-        && table.end(end) <= flushedBytes
+        && table.end(end) <= storedBytes
         && (end == first || table.end(end) - table.position(first) <= PIECE_BYTES)) {
       end++;
     }

@@ -1,7 +1,9 @@
 package barnabas.log;
 
+import barnabas.log.cache.SegmentTail;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogSummary;
+import barnabas.world.Countdown;
 import barnabas.world.Outcome;
 import java.util.List;
 
@@ -28,6 +30,7 @@ record LogUnloading(
         && !environment.hasTasks()
         && queue.isQuiet()
         && segments.isQuiet()
+        && unsortedBytes() <= environment.cache().settings().flushBytes()
         && roller.isQuiet()
         && changes.isQuiet()
         && maintenance.isQuiet()
@@ -44,15 +47,31 @@ record LogUnloading(
   }
 
   private void sync(Runnable then) {
-    if (snapshots.isNearRecoveryPoint()) {
-      segments.active().sync(then);
-    } else {
-      snapshots.take(Outcome.of(_ -> then.run(), cause -> environment.failed(state, cause)));
-    }
+    List<Segment> all = segments.list();
+    var sorted =
+        new Countdown(
+            all.size(),
+            () -> {
+              if (snapshots.isNearRecoveryPoint()) {
+                segments.active().sync(then);
+              } else {
+                snapshots.take(
+                    Outcome.of(_ -> then.run(), cause -> environment.failed(state, cause)));
+              }
+            });
+    all.forEach(each -> each.sort(sorted::arrived));
+  }
+
+  /// A summary can't name the journal's files, so a log with a backlog stays loaded.
+  private long unsortedBytes() {
+    return segments.list().stream()
+        .mapToLong(each -> each.tail() instanceof SegmentTail tail ? tail.unsortedBytes() : 0)
+        .sum();
   }
 
   boolean isPrepared() {
     return segments.first().knowsTimes()
+        && segments.list().stream().allMatch(Segment::isSorted)
         && snapshots.isNearRecoveryPoint()
         && queue.fileSyncedOffset() == state.offsets().end();
   }

@@ -161,8 +161,8 @@ public final class MoveAccess {
     int from = copied.verifiedBytes();
     int to = from + Math.min(copied.bytes() - from, bytesMax);
     if (to > from) {
-      String path = LogFiles.segment(state.id(), segment.baseOffset());
-      reads.add(folder -> FileChunk.read(folder, path, from, to));
+      reads.add(
+          folder -> FileChunk.readSegment(folder, state.id(), segment.baseOffset(), from, to));
       progress.note(segment, new CopyProgress.Copied(copied.bytes(), copied.whole(), to));
     }
     return to - from;
@@ -173,11 +173,11 @@ public final class MoveAccess {
       return 0;
     }
     int from = progress.of(segment).bytes();
-    int to = from + Math.clamp((long) queue.flushedBytes(segment) - from, 0, bytesMax);
+    int to = from + Math.clamp((long) queue.storedBytes(segment) - from, 0, bytesMax);
     boolean whole = to == segment.size() && (exclusive || isSealed(segment));
     if (to > from || whole) {
-      String path = LogFiles.segment(state.id(), segment.baseOffset());
-      reads.add(folder -> FileChunk.read(folder, path, from, to));
+      reads.add(
+          folder -> FileChunk.readSegment(folder, state.id(), segment.baseOffset(), from, to));
       progress.note(
           segment, new CopyProgress.Copied(to, whole, progress.of(segment).verifiedBytes()));
     }
@@ -295,7 +295,7 @@ public final class MoveAccess {
   /// Switches the paused log to the copy, in the directory of `target`.
   public void adopt(RecoveredLog copy, LogEnvironment target) {
     requireExclusive();
-    segments.list().forEach(segments::discard);
+    segments.list().forEach(segments::erase);
     environment.moveTo(target);
     changes.adopt(copy);
   }

@@ -12,6 +12,8 @@ import barnabas.log.file.SegmentExtent;
 import barnabas.log.file.SegmentIndex;
 import barnabas.log.file.SegmentTimes;
 import barnabas.log.journal.JournalEntry;
+import barnabas.log.journal.JournalWriter;
+import barnabas.log.journal.Reclaim;
 import barnabas.world.DiskFile;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An *open* segment has its block index in memory, and takes appends. It may have given up its
 /// file descriptor, which only reads of the file need. Of a closed segment, only the size and the
-/// offset range stay in memory.
+/// offset range stay in memory, and its tail until it is sorted.
 public final class Segment implements JournalEntry.Target, SegmentIndex {
 
   private final long baseOffset;
@@ -31,6 +33,7 @@ public final class Segment implements JournalEntry.Target, SegmentIndex {
   private @Nullable BlockBuilder blocks;
 
   private @Nullable SegmentTail tail;
+  private boolean isTracked;
   private long opening;
   private long usedNanos;
 
@@ -115,7 +118,7 @@ public final class Segment implements JournalEntry.Target, SegmentIndex {
   }
 
   void open(LoadedSegment loaded, long nowNanos) {
-    file = loaded.file();
+    useFile(loaded.file());
     blocks = loaded.blocks();
     opening = readBlocks.opening();
     learn(loaded.times());
@@ -130,7 +133,9 @@ public final class Segment implements JournalEntry.Target, SegmentIndex {
   }
 
   void useFile(DiskFile reopened) {
-    requireNonNull(tail).useFile(reopened);
+    if (tail != null) {
+      tail.useFile(reopened);
+    }
     file = reopened;
   }
 
@@ -139,16 +144,65 @@ public final class Segment implements JournalEntry.Target, SegmentIndex {
     return tail != null && tail.isFlushingByName();
   }
 
-  /// Its newest bytes; null if nothing was appended since its file was opened.
+  /// Null if it is sorted, and nothing was appended since its file was opened.
   @Nullable SegmentTail tail() {
     return tail;
   }
 
   void tail(SegmentTail created) {
     tail = created;
+    if (file != null) {
+      created.useFile(file);
+    }
+  }
+
+  /// Keeps the journal's files until it is sorted.
+  void track(JournalWriter journal) {
+    if (!isTracked) {
+      isTracked = true;
+      journal.track(this);
+    }
+  }
+
+  /// Whether its file has all its bytes, and is synced.
+  public boolean isSorted() {
+    return tail == null || tail.isSorted();
+  }
+
+  /// Whether its file has the bytes before a position.
+  public boolean isInFile(int position) {
+    return tail == null || tail.flushedBytes() >= position;
+  }
+
+  /// See [SegmentTail#sort].
+  public void sort(Runnable done) {
+    if (tail == null) {
+      done.run();
+    } else {
+      tail.sort(size, done);
+    }
   }
 
   @Override
+  public void reclaim(Reclaim wanted, Runnable done) {
+    if (tail == null) {
+      done.run();
+    } else {
+      tail.reclaim(wanted.replayedFile(), wanted.sortedFile(), done);
+    }
+  }
+
+  @Override
+  public Reclaim.Usage usage() {
+    if (tail == null || tail.isSorted()) {
+      isTracked = false;
+      return Reclaim.Usage.NONE;
+    }
+    return new Reclaim.Usage(
+        tail.oldestFile(), tail.replayedFile(), tail.unsortedBytes(), 1, tail.isStalled());
+  }
+
+  /// See [SegmentTail#sync(Runnable)].
   public void sync(Runnable done) {
     if (tail == null) {
       done.run();
@@ -157,16 +211,22 @@ public final class Segment implements JournalEntry.Target, SegmentIndex {
     }
   }
 
-  /// Closes the file and drops the tail. Outstanding slices of both remain valid.
-  void close() {
-    SegmentTail dropped = tail;
+  /// Closes the file. Outstanding slices remain valid.
+  ///
+  /// @param keepsTail false to drop the bytes that are not sorted
+  void close(boolean keepsTail) {
+    SegmentTail dropped = keepsTail ? null : tail;
+    if (keepsTail && tail != null) {
+      tail.dropFile();
+    }
     if (file != null) {
       file.close();
     }
     file = null;
     blocks = null;
-    tail = null;
     if (dropped != null) {
+      tail = null;
+      isTracked = false;
       dropped.close();
     }
   }

@@ -55,7 +55,7 @@ final class SegmentCloser implements OpenSegmentFiles.Owner {
       roller.forget(old);
       queue.forget(old);
       snapshots.forget(old);
-      segments.discard(old);
+      segments.erase(old);
       bases.add(old.baseOffset());
     }
     if (!bases.isEmpty()) {

@@ -76,7 +76,7 @@ public final class SegmentReplacement {
             done -> {
               if (done && segments.hasInOrder(old)) {
                 segments.swap(old, copy).learn(times);
-                old.forEach(segments::discard);
+                old.forEach(segments::erase);
               }
               segments.gate().swapped();
               closer.deleteBeforeStart();

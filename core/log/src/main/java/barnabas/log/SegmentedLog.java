@@ -39,7 +39,7 @@ public final class SegmentedLog extends LogContent {
     this.segments = new Segments(state, environment, recovered.segments(), this::release);
     this.reader = new LogReader(state, segments, environment);
     var notes = new DurableEndNotes(state, environment, this::checkpointedOffset);
-    this.queue = new AppendQueue(state, environment, notes, new QueueListener());
+    this.queue = new AppendQueue(state, segments, environment, notes, new QueueListener());
     this.roller = new SegmentRoller(state, segments, queue, environment, this::advance);
     this.snapshots =
         new CheckpointSnapshots(
@@ -48,6 +48,7 @@ public final class SegmentedLog extends LogContent {
     this.changes = new LogChanges(state, segments, queue, roller, snapshots, closer, environment);
     this.sweep = new LogMaintenance(state, segments, queue, roller, closer, changes, environment);
     this.appends = new LogAppends(state, segments, queue, roller, environment);
+    queue.adopt(recovered.backlogs());
   }
 
   private long checkpointedOffset() {
@@ -105,7 +106,7 @@ public final class SegmentedLog extends LogContent {
   /// Starts a scrub of the log's closed blocks.
   public LogScrub scrub() {
     environment.loop().requireCurrent();
-    return new LogScrub(state, segments, closer, environment);
+    return new LogScrub(state, segments, closer, reader);
   }
 
   /// The log's interface for one repair attempt.

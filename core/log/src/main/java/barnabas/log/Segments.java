@@ -296,6 +296,7 @@ public final class Segments {
         lane,
         folder -> {
           LogTasks.deleteIfThere(folder, LogFiles.blocks(log, base));
+          LogTasks.deleteIfThere(folder, LogFiles.extents(log, base));
           LoadedSegment created =
               LoadedSegment.load(folder, log, facts, new EpochHistory(List.of()));
           folder.sync(log.folderName());
@@ -317,25 +318,35 @@ public final class Segments {
     SegmentTail tail = segment.tail();
     Invariant.check(
         tail == null || tail.isSynced(), "a segment must be synced when it closes", log);
-    if (!opening.containsKey(segment.baseOffset()) && !segment.isBeingChecked()) {
+    if (opening.containsKey(segment.baseOffset()) || segment.isBeingChecked()) {
+      return;
+    }
+    if (segment.isSorted()) {
       discard(segment);
+    } else {
+      segment.close(true);
+      environment.segmentFiles().closed(segment);
     }
   }
 
-  /// Closes the file of a segment that is deleted, replaced or offline, and drops its cached bytes.
-  /// The journal may then overwrite its copy of them.
+  /// Closes the file of a segment that is sorted, deleted, replaced or offline, and drops its tail.
+  /// The journal may then free its bytes.
   void discard(Segment segment) {
-    if (segment.isOpen()) {
-      SegmentTail tail = segment.tail();
-      segment.close();
-      if (tail != null && tail.isFlushingByName()) {
-        // The file's name must not be deleted or reused before that flush has ended.
-        gate.enterNow();
-        tail.afterFlushByName(gate::leave);
-      }
-      environment.journal().forget(segment);
-      environment.segmentFiles().closed(segment);
-    }
+    environment.journal().forget(segment);
+    segment.close(false);
+    environment.segmentFiles().closed(segment);
+  }
+
+  /// The same for a segment whose records are deleted, so that the journal must erase its copies.
+  void erase(Segment segment) {
+    long nowMs = loop.wallMs();
+    // Record timestamps are the only sign of an old segment's age.
+    long writtenMs =
+        segment.tail() instanceof SegmentTail tail
+            ? nowMs - tail.idleMs()
+            : segment.newestMs() < 0 ? nowMs : Math.min(nowMs, segment.newestMs());
+    environment.journal().erase(writtenMs);
+    discard(segment);
   }
 
   /// Closes all files, and prevents opening any more.

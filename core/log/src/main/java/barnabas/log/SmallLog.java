@@ -1,15 +1,18 @@
 package barnabas.log;
 
 import barnabas.log.file.EpochHistory;
+import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogSummary;
 import barnabas.log.file.ReadPlan;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.journal.JournalEntry;
+import barnabas.log.journal.Reclaim;
 import barnabas.log.producer.ProducerStates;
 import barnabas.log.retention.SegmentRetentionInfo;
 import barnabas.record.RecordBatch;
 import barnabas.record.RecordBatches;
+import barnabas.wire.ErrorCode;
 import barnabas.wire.Payload;
 import barnabas.wire.Refusal;
 import barnabas.world.Invariant;
@@ -36,6 +39,10 @@ final class SmallLog extends LogContent implements JournalEntry.Target {
   /// The summary in the log's slot.
   private LogSummary stored;
 
+  /// The journal's first file with batches that the cell may lack.
+  private long firstFile = JournalFiles.NONE;
+
+  private int journaledBytes;
   private int stores;
   private @Nullable Runnable whenQuiet;
 
@@ -143,6 +150,10 @@ final class SmallLog extends LogContent implements JournalEntry.Target {
 
   /// Appends batches that continue the log. They are copied before this call returns.
   AppendResult append(ByteBuffer more) {
+    if (environment.journal().isFull()) {
+      String reason = "no space left in " + environment.disk().path();
+      return new AppendResult.Refused(new Refusal(ErrorCode.KAFKA_STORAGE_ERROR, reason));
+    }
     int position = size();
     long base = offsets.end();
     Invariant.ordered(
@@ -161,6 +172,7 @@ final class SmallLog extends LogContent implements JournalEntry.Target {
     batches.limit(size).put(position, more, more.position(), more.remaining());
     offsets.appended(end);
     offsets.written(end);
+    environment.journal().track(this);
     environment.journal().append(new Entry(position, base, end));
     if (!log.isClosed()) {
       log.listener().written(end);
@@ -212,7 +224,24 @@ final class SmallLog extends LogContent implements JournalEntry.Target {
   }
 
   @Override
-  public void sync(Runnable done) {
+  public void reclaim(Reclaim wanted, Runnable done) {
+    if (firstFile < Math.max(wanted.replayedFile(), wanted.sortedFile())) {
+      sync(done);
+    } else {
+      done.run();
+    }
+  }
+
+  @Override
+  public Reclaim.Usage usage() {
+    long bytes = size() - stored.sizeBytes();
+    return bytes == 0
+        ? Reclaim.Usage.NONE
+        : new Reclaim.Usage(firstFile, firstFile, bytes, 1, false);
+  }
+
+  /// Stores the batches in the log's cell, then runs `done`; possibly before this call returns.
+  void sync(Runnable done) {
     if (isStored() || log.isClosed()) {
       done.run();
       return;
@@ -229,6 +258,7 @@ final class SmallLog extends LogContent implements JournalEntry.Target {
             Outcome.of(
                 _ -> {
                   stored = summary.sizeBytes() >= stored.sizeBytes() ? summary : stored;
+                  firstFile = stored.sizeBytes() >= journaledBytes ? JournalFiles.NONE : firstFile;
                   storeEnded(done);
                 },
                 _ -> environment.tryAgain(() -> storeAgain(done))));
@@ -294,8 +324,8 @@ final class SmallLog extends LogContent implements JournalEntry.Target {
     }
 
     @Override
-    public Target target() {
-      return SmallLog.this;
+    public long endOffset() {
+      return endOffset;
     }
 
     @Override
@@ -304,7 +334,11 @@ final class SmallLog extends LogContent implements JournalEntry.Target {
     }
 
     @Override
-    public void durable() {
+    public void durable(int end, long address, boolean isWhole) {
+      journaledBytes = end;
+      if (end > stored.sizeBytes()) {
+        firstFile = Math.min(firstFile, JournalFiles.number(address));
+      }
       if (!log.isClosed()) {
         offsets.synced(endOffset);
         offsets.safe(endOffset);

@@ -4,14 +4,13 @@ import barnabas.log.file.BlockFile;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.BytesFile;
 import barnabas.log.file.FileWindow;
-import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.SegmentExtent;
+import barnabas.log.file.SegmentFile;
 import barnabas.record.BatchHeader;
 import barnabas.record.MalformedBatchException;
 import barnabas.record.RecordReader;
 import barnabas.record.UnusableCodecException;
-import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -104,8 +103,7 @@ final class TimestampSearch {
   private boolean search(Folder folder, SegmentExtent segment) throws IOException {
     long base = segment.baseOffset();
     BlockTable table = BlockFile.read(folder, log, base, segment.size());
-    DiskFile file = folder.open(LogFiles.segment(log, base));
-    try {
+    try (SegmentFile file = SegmentFile.open(folder, log, base)) {
       FileWindow window = new FileWindow(file, segment.size());
       for (int block = 0; block < table.count(); block++) {
         long offset = base + table.offsetDelta(block);
@@ -115,8 +113,6 @@ final class TimestampSearch {
         }
       }
       return search(window, table.endPosition(), segment.size(), base + table.endDelta());
-    } finally {
-      file.close();
     }
   }
 

@@ -69,10 +69,6 @@ public interface Disk {
     /// Tasks that may come by the thousand, such as creating a topic's folders.
     BULK,
 
-    /// *Commits*: appends to segments that bypass the journal, and are synced soon. Each write of
-    /// such a task is one commit.
-    COMMIT,
-
     /// Producers wait if these tasks fall behind.
     FLUSH,
 

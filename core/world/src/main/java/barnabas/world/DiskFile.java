@@ -23,8 +23,9 @@ public interface DiskFile extends ReadableFile {
     }
   }
 
-  /// Appends like [#write(long, List)], but bypasses the page cache for each whole sector of the
-  /// file whose bytes are also sector-aligned in memory. This is not a sync.
+  /// Appends like [#write(long, List)], but bypasses the page cache for the whole sectors. That
+  /// costs a copy, unless the bytes are aligned in memory as they are in the file. This is not a
+  /// sync.
   ///
   /// @param position must be the file's size. A direct write into existing bytes could leave a
   ///   reader with a stale page of the page cache
@@ -32,9 +33,15 @@ public interface DiskFile extends ReadableFile {
     write(position, sources);
   }
 
-  /// Like [#writeUncached(long, List)], for a buffer that may be on the heap. It costs a copy.
-  default void copyUncached(long position, ByteBuffer source) throws IOException {
-    writeUncached(position, List.of(source));
+  /// A range of a file, which is as long as the target. The target's position is 0.
+  record Piece(long position, ByteBuffer target) {}
+
+  /// Reads small pieces, in the order of their positions, from a file whose other bytes may be of
+  /// no interest.
+  default void read(List<Piece> pieces) throws IOException {
+    for (Piece piece : pieces) {
+      read(piece.position, piece.target);
+    }
   }
 
   /// Like [#read], for a scan of much data: a large range that is not in the page cache is read

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The files of one log directory, for use inside a [Disk.Task] only. Paths are relative to the
 /// directory, with `/` as the separator.
@@ -14,6 +15,11 @@ public interface Folder {
 
   /// Opens a file for reading and writing; creates it if there is none.
   DiskFile open(String path) throws IOException;
+
+  /// Like [#open], but returns null for a missing file, also if another task has just deleted it.
+  default @Nullable DiskFile openIfExists(String path) throws IOException {
+    return exists(path) ? open(path) : null;
+  }
 
   /// Opens a file whose writes bypass the page cache and are durable when they return (O_DIRECT and
   /// O_DSYNC). If the file system lacks O_DIRECT, only O_DSYNC is used. Positions and lengths must

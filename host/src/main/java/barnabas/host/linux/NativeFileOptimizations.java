@@ -76,11 +76,6 @@ public final class NativeFileOptimizations implements FileOptimizations {
   }
 
   @Override
-  public void allocateAfterEnd(Path file, long position, long size) {
-    preallocation.allocateAfterEnd(file, position, size);
-  }
-
-  @Override
   public void checkWriteBacks() throws IOException {
     if (!unwritten.isEmpty()) {
       throw new IOException("the device has failed a write to " + unwritten);

@@ -25,22 +25,13 @@ final class Preallocation {
 
   private static final int O_WRONLY = 1;
 
-  private static final int FALLOC_FL_KEEP_SIZE = 1;
-
   private @Nullable String type;
   private @Nullable Calls calls;
 
   /// After a failure, the file is shorter than requested.
   void allocate(Path file, long position, long size) {
     if (TYPES.contains(typeOf(file))) {
-      fallocate(file, 0, position, size);
-    }
-  }
-
-  /// Only ext4 gains: it writes a bitmap and a group descriptor for each allocation that is synced.
-  void allocateAfterEnd(Path file, long position, long size) {
-    if (typeOf(file).equals("ext4")) {
-      fallocate(file, FALLOC_FL_KEEP_SIZE, position, size);
+      fallocate(file, position, size);
     }
   }
 
@@ -59,13 +50,13 @@ final class Preallocation {
     return type;
   }
 
-  private void fallocate(Path file, int mode, long position, long size) {
+  private void fallocate(Path file, long position, long size) {
     Calls linked = Objects.requireNonNull(calls);
     try (Arena arena = Arena.ofConfined()) {
       int flags = CLibrary.O_RDONLY_CLOEXEC | O_WRONLY;
       int descriptor = (int) linked.open.invokeExact(arena.allocateFrom(file.toString()), flags);
       if (descriptor >= 0) {
-        linked.fallocate.invokeExact(descriptor, mode, position, size);
+        linked.fallocate.invokeExact(descriptor, 0, position, size);
         linked.close.invokeExact(descriptor);
       }
     } catch (Throwable e) {

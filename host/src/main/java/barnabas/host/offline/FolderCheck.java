@@ -2,9 +2,9 @@ package barnabas.host.offline;
 
 import barnabas.host.disk.DataDirectory;
 import barnabas.host.disk.DirectoryLock;
-import barnabas.host.disk.FolderPlacement;
 import barnabas.host.disk.HostDisk;
 import barnabas.log.file.Checkpoint;
+import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.recovery.DirectoryFormat;
@@ -64,7 +64,9 @@ public record FolderCheck(String message, @Nullable String holder) {
                   Checkpoint.NAME,
                   SummaryFile.NAME,
                   SummaryFile.SMALL_LOGS,
-                  FolderPlacement.STAGING)
+                  JournalFiles.FOLDER,
+                  // Release 0.5 has created folders there.
+                  ".new")
               .contains(name)
           && !LogId.isFolderName(name)) {
         continue;

@@ -372,8 +372,8 @@ public final class Shard {
     if (Features.reached(image, Features.UNLOADING_LEVEL)) {
       logs.enableUnloading(image.replicas().of(links.nodeId()));
     }
-    if (Features.reached(image, Features.JOURNAL_OVERLAP_LEVEL)) {
-      logs.allowGroupVersion2();
+    if (Features.reached(image, Features.BACKLOG_LEVEL)) {
+      logs.finalized();
     }
     partitions.apply(delta);
     countPartitionHeap();

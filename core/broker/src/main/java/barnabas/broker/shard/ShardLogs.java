@@ -39,7 +39,7 @@ public final class ShardLogs implements Logs {
   private final Loop loop;
   private final List<LogRegistry> registries = new ArrayList<>();
   private final Map<LogRegistry, LogDirectory> directoryOf = new HashMap<>();
-  private boolean groupVersion2Allowed;
+  private boolean isFinalized;
   private final LargeMap<LogId, LogRegistry> homeOf = new LargeMap<>();
   private final Map<LogId, LogRegistry> preferred = new LinkedHashMap<>();
   private final Set<LogId> keptOffline = new HashSet<>();
@@ -73,11 +73,10 @@ public final class ShardLogs implements Logs {
     registries.forEach(registry -> registry.enableUnloading(brokerReplicas));
   }
 
-  void allowGroupVersion2() {
-    if (!groupVersion2Allowed) {
-      groupVersion2Allowed = true;
-      registries.forEach(
-          each -> Objects.requireNonNull(directoryOf.get(each)).allowGroupVersion2());
+  void finalized() {
+    if (!isFinalized) {
+      isFinalized = true;
+      registries.forEach(each -> Objects.requireNonNull(directoryOf.get(each)).finalized());
     }
   }
 

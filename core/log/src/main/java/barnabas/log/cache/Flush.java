@@ -1,145 +1,300 @@
 package barnabas.log.cache;
 
+import barnabas.log.file.JournalFiles;
+import barnabas.log.file.LogFiles;
+import barnabas.log.file.LogId;
 import barnabas.log.file.LogTasks;
+import barnabas.log.file.SegmentFile;
+import barnabas.wire.Reader;
 import barnabas.world.DiskFile;
 import barnabas.world.FileSlice;
 import barnabas.world.Folder;
 import barnabas.world.ResourceExhaustion;
 import barnabas.world.SharedSync;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// One write of a tail's bytes to its segment file. Immutable; it keeps the file open and the bytes
-/// in memory until [#release].
+/// One step of a tail on the disk: it sorts bytes into the segment's file, or stores their extents.
+/// Immutable; it keeps the file open and the bytes in memory until [#release].
 ///
 /// @param lease holds the file open; null if the flush opens it by name
-/// @param endOffset the offset before which all records are in the file afterwards
-/// @param uncached whether the write bypasses the page cache
-/// @param syncs whether the file is synced afterwards
+/// @param usesNames whether it opens any file of the log by name
+/// @param syncs whether the files are synced afterwards
+/// @param isOptional whether it must leave the reserved disk space alone
 record Flush(
     SegmentTail tail,
+    LogId log,
+    long base,
     @Nullable FileSlice lease,
-    int position,
-    int size,
-    PinnedRange bytes,
-    long endOffset,
-    boolean uncached,
-    boolean syncs) {
+    Step step,
+    boolean usesNames,
+    boolean syncs,
+    boolean isOptional) {
+  private static final int PIECE_BYTES = 1 << 20;
 
+  /// Smaller parts are copied together, since each would take a system call.
+  private static final int PART_BYTES_MIN = 8 << 10;
+
+  sealed interface Step {
+    int position();
+
+    /// The offset before which all records are stored afterwards.
+    long endOffset();
+
+    /// About the bytes that it writes.
+    int size();
+  }
+
+  /// Writes the bytes from `position` to at least `end`.
+  ///
+  /// @param endMax up to here, it also writes the stored extents in the journal's files before
+  ///   `beforeFile`
+  /// @param entries the extents that are neither stored nor cached
+  /// @param cached the last bytes, as far as they are in memory
+  /// @param indexed the end of the stored extents; 0 if there are none
+  /// @param uncached whether the write bypasses the page cache
+  record Sort(
+      int position,
+      int end,
+      int endMax,
+      long beforeFile,
+      long endOffset,
+      ByteBuffer entries,
+      PinnedRange cached,
+      int indexed,
+      boolean uncached)
+      implements Step {
+    @Override
+    public int size() {
+      return endMax > end
+          ? Math.max(end - position, Math.min(endMax - position, PIECE_BYTES / 16))
+          : end - position;
+    }
+  }
+
+  /// Stores the extents from `position` to `end`.
+  record Index(int position, int end, long endOffset, ByteBuffer entries) implements Step {
+    @Override
+    public int size() {
+      return entries.remaining();
+    }
+  }
+
+  /// @param end the position that the flush has reached
+  /// @param nextFile the journal's file with the stored extent after that
   /// @param lack the lack of space or descriptors that left the flush unwritten, if any
-  record Result(Flush flush, @Nullable IOException lack) {
+  record Result(
+      Flush flush, int end, long nextFile, boolean hasMissedBytes, @Nullable IOException lack) {
     boolean lacksSpace() {
       return lack != null && !ResourceExhaustion.ofFiles(lack);
+    }
+
+    /// Whether the file has got all bytes of the stored extents.
+    private boolean endsBacklog() {
+      return lack == null
+          && flush.step instanceof Sort sort
+          && sort.indexed > 0
+          && end >= sort.indexed;
     }
   }
 
   /// Performs flushes, and syncs their files together. Runs in a disk task.
   static List<Result> performAll(Folder folder, List<Flush> flushes) throws IOException {
-    List<Result> results =
-        new ArrayList<>(performByName(folder, flushes.stream().filter(Flush::isByName).toList()));
-    List<DiskFile> toSync = new ArrayList<>(flushes.size());
-    for (Flush flush : flushes) {
-      if (flush.lease != null) {
-        results.add(flush.write(flush.lease.file()));
-        if (flush.syncs && results.getLast().lack == null) {
-          toSync.add(flush.lease.file());
-        }
-      }
-    }
-    folder.sync(toSync);
-    return results;
-  }
-
-  /// Hundreds of files share one sync, and only a few of them are open at a time.
-  private static List<Result> performByName(Folder folder, List<Flush> flushes) throws IOException {
-    if (flushes.isEmpty()) {
-      return List.of();
-    }
     try {
-      return performByName(folder, flushes, folder.shareSyncs(flushes.size()));
+      return performAll(
+          folder,
+          flushes,
+          folder.shareSyncs((int) flushes.stream().filter(Flush::isByName).count()));
     } catch (IOException cause) {
       // The shared sync needs a descriptor of its own, and immediate syncs don't.
       if (!(cause instanceof SharedSync.WriteLost) && !ResourceExhaustion.ofFiles(cause)) {
         throw cause;
       }
-      return performByName(folder, flushes, SharedSync.immediate(folder));
+      return performAll(folder, flushes, SharedSync.immediate(folder));
     }
   }
 
-  /// Uses more threads only to wait for syncs. Otherwise they would take the cores from the loops.
-  private static List<Result> performByName(Folder folder, List<Flush> flushes, SharedSync syncs)
+  private static List<Result> performAll(Folder folder, List<Flush> flushes, SharedSync syncs)
       throws IOException {
-    if (syncs.syncsEachFile()) {
-      return folder.map(flushes, flush -> flush.writeByName(folder, syncs));
-    }
     List<Result> results = new ArrayList<>(flushes.size());
-    for (Flush flush : flushes) {
-      results.add(flush.writeByName(folder, syncs));
+    // More threads only wait for the device. Otherwise they would take the cores from the loops.
+    if (syncs.syncsEachFile() && flushes.stream().anyMatch(Flush::usesNames)) {
+      results.addAll(folder.map(flushes, flush -> flush.perform(folder, syncs)));
+    } else {
+      for (Flush flush : flushes) {
+        results.add(flush.perform(folder, syncs));
+      }
     }
-    syncs.finish(List.of());
+    List<DiskFile> open = new ArrayList<>();
+    for (Result each : results) {
+      if (each.lack == null && each.flush.syncs && each.flush.lease != null) {
+        open.add(each.flush.lease.file());
+      }
+    }
+    folder.sync(open);
+    syncs.finish(foldersOf(results, each -> each.lack == null && each.flush.step instanceof Index));
+    // A start must not find an index whose file has gone on without it.
+    List<String> sorted = foldersOf(results, Result::endsBacklog);
+    for (Result each : results) {
+      if (each.endsBacklog()) {
+        LogTasks.deleteIfThere(folder, LogFiles.extents(each.flush.log, each.flush.base));
+      }
+    }
+    if (!sorted.isEmpty()) {
+      syncs.finish(sorted);
+    }
     return results;
+  }
+
+  private static List<String> foldersOf(List<Result> results, Predicate<Result> wanted) {
+    return results.stream().filter(wanted).map(each -> each.flush.log.folderName()).toList();
   }
 
   boolean isByName() {
     return lease == null;
   }
 
-  /// The same flush for another attempt. The page cache may hold parts of the first one, which a
-  /// direct write must not overlap.
-  Flush retry() {
-    return retry(lease);
-  }
-
-  Flush retry(@Nullable FileSlice newLease) {
-    return new Flush(tail, newLease, position, size, bytes, endOffset, false, syncs);
+  /// Whether it only writes to the page cache.
+  boolean isQuick() {
+    return !syncs && step instanceof Sort sort && !sort.uncached;
   }
 
   void release() {
-    bytes.release();
-    if (lease == null) {
-      tail.flushByNameEnded();
-    } else {
+    if (step instanceof Sort sort) {
+      sort.cached.release();
+    }
+    if (lease != null) {
       lease.release();
     }
   }
 
-  private Result writeByName(Folder folder, SharedSync fileSyncs) throws IOException {
-    DiskFile file;
+  private Result perform(Folder folder, SharedSync fileSyncs) throws IOException {
+    DiskFile file = null;
     try {
-      file = LogTasks.reopen(folder, tail.path());
-    } catch (IOException cause) {
-      return lacking(cause);
-    }
-    try {
-      Result result = write(file);
-      if (result.lack == null) {
+      file = lease != null ? lease.file() : LogTasks.reopen(folder, LogFiles.segment(log, base));
+      Result result =
+          switch (step) {
+            case Sort sort -> sort(folder, file, sort);
+            case Index index -> index(folder, file, index, fileSyncs);
+          };
+      if (lease == null && step instanceof Sort) {
         fileSyncs.add(file);
       }
       return result;
-    } finally {
-      file.close();
-    }
-  }
-
-  private Result write(DiskFile file) throws IOException {
-    try {
-      if (uncached) {
-        file.writeUncached(position(), bytes.buffers());
-      } else if (size() > 0) {
-        file.write(position(), bytes.buffers());
-      }
-      return new Result(this, null);
     } catch (IOException cause) {
-      return lacking(cause);
+      if (!ResourceExhaustion.causedBy(cause)) {
+        throw cause;
+      }
+      return new Result(this, step.position(), JournalFiles.NONE, false, cause);
+    } finally {
+      if (lease == null && file != null) {
+        file.close();
+      }
     }
   }
 
-  private Result lacking(IOException cause) throws IOException {
-    if (!ResourceExhaustion.causedBy(cause)) {
+  private Result index(Folder folder, DiskFile file, Index index, SharedSync fileSyncs)
+      throws IOException {
+    if (lease != null) {
+      // A start trusts the file up to the first extent.
+      file.sync();
+    }
+    if (index.entries.hasRemaining()) {
+      try (SegmentFile segment = SegmentFile.of(folder, log, base, file, Reader.NO_BYTES)) {
+        segment.storeExtents(index.position, index.entries);
+        segment.syncExtents(fileSyncs);
+      }
+    }
+    return new Result(this, index.end, JournalFiles.NONE, false, null);
+  }
+
+  private Result sort(Folder folder, DiskFile file, Sort sort) throws IOException {
+    // An earlier attempt may have left bytes, which a direct write must not overlap.
+    if (sort.uncached && file.size() > sort.position) {
+      file.resize(sort.position);
+    }
+    var out = new Output(file, sort);
+    try {
+      Result result = new Result(this, sort.end, JournalFiles.NONE, false, null);
+      if (sort.cached.position() > sort.position || sort.indexed > 0) {
+        try (SegmentFile segment = SegmentFile.of(folder, log, base, file, sort.entries)) {
+          int end = Math.clamp(segment.endBefore(sort.beforeFile), sort.end, sort.endMax);
+          int uncachedEnd = end > sort.end ? end : sort.cached.position();
+          segment.read(sort.position, uncachedEnd - sort.position, out::copy);
+          result = new Result(this, end, segment.fileAt(end), segment.hasMissedBytes(), null);
+        }
+      }
+      out.finish(sort.cached.buffers());
+      return result;
+    } catch (IOException cause) {
+      // The next start would trust bytes that are not synced.
+      if (ResourceExhaustion.causedBy(cause)) {
+        file.resize(sort.position);
+      }
       throw cause;
     }
-    return new Result(this, cause);
+  }
+
+  /// Appends to a segment's file in large pieces.
+  private static final class Output {
+    private final DiskFile file;
+    private final Sort sort;
+    private ByteBuffer piece = Reader.NO_BYTES;
+    private long position;
+
+    Output(DiskFile file, Sort sort) {
+      this.file = file;
+      this.sort = sort;
+      this.position = sort.position;
+    }
+
+    void copy(ByteBuffer bytes) throws IOException {
+      while (bytes.hasRemaining()) {
+        if (!piece.hasRemaining()) {
+          writePiece();
+          piece =
+              piece.capacity() > 0
+                  ? piece
+                  : ByteBuffer.allocate(Math.min(PIECE_BYTES, sort.endMax - sort.position));
+          // Each piece ends with a sector, so that the next one is aligned.
+          piece =
+              piece.capacity() < PIECE_BYTES
+                  ? piece.clear()
+                  : piece.clear().limit(PIECE_BYTES - (int) (position % Folder.SECTOR_BYTES));
+        }
+        int count = Math.min(bytes.remaining(), piece.remaining());
+        piece.put(bytes.slice(bytes.position(), count));
+        bytes.position(bytes.position() + count);
+      }
+    }
+
+    void finish(List<ByteBuffer> parts) throws IOException {
+      long size = parts.stream().mapToLong(ByteBuffer::remaining).sum();
+      if (piece.capacity() == 0 && (sort.uncached || parts.size() <= 2 + size / PART_BYTES_MIN)) {
+        write(parts, size);
+        return;
+      }
+      for (ByteBuffer part : parts) {
+        copy(part);
+      }
+      writePiece();
+    }
+
+    private void writePiece() throws IOException {
+      write(List.of(piece.slice(0, piece.position())), piece.position());
+    }
+
+    private void write(List<ByteBuffer> parts, long size) throws IOException {
+      if (size > 0 && sort.uncached) {
+        file.writeUncached(position, parts);
+      } else if (size > 0) {
+        file.write(position, parts);
+      }
+      position += size;
+    }
   }
 }

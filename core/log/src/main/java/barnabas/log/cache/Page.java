@@ -12,7 +12,7 @@ public final class Page {
   /// The contiguous memory that the page is a part of; null if it was allocated alone.
   final PagePool.@Nullable Slab slab;
 
-  /// The number of tails, flushes and journal writers that hold bytes in it.
+  /// The number of chains and flushes that hold bytes in it.
   int owners;
 
   /// The number of responses and block checks that read from it.

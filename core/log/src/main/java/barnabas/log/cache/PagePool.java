@@ -12,8 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The memory of one loop's write cache and journal writer, in reference-counted pages. Owned by
-/// that loop.
+/// The memory of one loop's write cache, in reference-counted pages. Owned by that loop.
 ///
 /// Direct writes are twice as fast from physically contiguous memory, which is slow to allocate. So
 /// a busy pool gets *slabs* of it from a disk task, and uses single pages until they arrive.
@@ -117,6 +116,15 @@ public final class PagePool {
   /// Sets the task that runs whenever pages become available.
   void onRelease(Runnable task) {
     released = task;
+  }
+
+  /// Notes that pages may be evicted now.
+  void mayHaveSpace() {
+    released.run();
+  }
+
+  int pageBytes() {
+    return pageBytes;
   }
 
   Loop loop() {

@@ -1,11 +1,14 @@
 package barnabas.log.cache;
 
+import barnabas.log.file.SegmentFile;
 import barnabas.wire.Payload;
+import barnabas.wire.Reader;
 import barnabas.world.Invariant;
 import barnabas.world.ReadableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 /// Consecutive cached bytes of a segment, which stay valid until [#release]. Any thread may read
@@ -13,36 +16,72 @@ import java.util.List;
 public final class PinnedRange {
   private final PagePool pool;
   private final int position;
-  private final List<Page> pages;
-  private final List<ByteBuffer> parts;
+  private final List<Page> pages = new ArrayList<>();
+  private final List<ByteBuffer> parts = new ArrayList<>();
   private final boolean ofFlush;
   private boolean released;
 
-  /// @param extents hold the segment's bytes from `position` to `end`
+  /// An empty range, which begins at a position of the segment.
+  ///
   /// @param ofFlush a flush holds its pages as an owner, so that the limit on pinned bytes counts
   ///   only readers
-  PinnedRange(PagePool pool, List<Extent> extents, int position, int end, boolean ofFlush) {
+  PinnedRange(PagePool pool, int position, boolean ofFlush) {
     this.ofFlush = ofFlush;
     this.pool = pool;
     this.position = position;
-    this.pages = new ArrayList<>(extents.size());
-    this.parts = new ArrayList<>(extents.size());
-    for (Extent extent : extents) {
-      int from = Math.max(position, extent.position);
-      int length = Math.min(end, extent.end()) - from;
-      if (ofFlush) {
-        pool.share(extent.page);
-      } else {
-        pool.pin(extent.page);
-      }
-      pages.add(extent.page);
-      parts.add(extent.page.bytes().slice(extent.index + from - extent.position, length));
+  }
+
+  /// A range in pages of its own, which a disk task must [#fill].
+  static PinnedRange allocate(PagePool pool, int position, int size) {
+    var range = new PinnedRange(pool, position, false);
+    for (int left = size; left > 0; left -= pool.pageBytes()) {
+      Page page = pool.take();
+      range.add(page, 0, Math.min(left, pool.pageBytes()));
+      pool.release(page);
     }
+    return range;
+  }
+
+  /// Extends the range by bytes of a page.
+  void add(Page page, int index, int length) {
+    if (pages.isEmpty() || pages.getLast() != page) {
+      if (ofFlush) {
+        pool.share(page);
+      } else {
+        pool.pin(page);
+      }
+      pages.add(page);
+    }
+    parts.add(page.bytes().slice(index, length));
+  }
+
+  /// Reads the range from a segment. Runs in a disk task.
+  public void fill(SegmentFile segment) throws IOException {
+    Iterator<ByteBuffer> targets = parts.iterator();
+    ByteBuffer[] target = {Reader.NO_BYTES};
+    segment.read(
+        position,
+        parts.stream().mapToInt(ByteBuffer::limit).sum(),
+        bytes -> {
+          while (bytes.hasRemaining()) {
+            target[0] = target[0].hasRemaining() ? target[0] : targets.next().duplicate();
+            int count = Math.min(bytes.remaining(), target[0].remaining());
+            target[0].put(bytes.slice(bytes.position(), count));
+            bytes.position(bytes.position() + count);
+          }
+        });
+  }
+
+  int position() {
+    return position;
   }
 
   /// The bytes as payloads. Releasing the last of them releases this range.
   public List<Payload> payloads() {
     List<Payload> payloads = new ArrayList<>(parts.size() + 1);
+    if (parts.isEmpty()) {
+      return payloads;
+    }
     for (int i = 0; i < parts.size() - 1; i++) {
       payloads.add(Payload.of(parts.get(i)));
     }

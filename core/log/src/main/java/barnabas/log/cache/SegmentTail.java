@@ -1,108 +1,141 @@
 package barnabas.log.cache;
 
+import static java.util.Objects.requireNonNull;
+
+import barnabas.log.file.Backlog;
+import barnabas.log.file.JournalFiles;
+import barnabas.log.file.LogFiles;
+import barnabas.log.file.LogId;
+import barnabas.log.file.SegmentExtent;
 import barnabas.world.DiskFile;
+import barnabas.world.FileSlice;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;
+import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The newest bytes of one open segment, in the [WriteCache]. Owned by the cache's loop.
+/// The bytes of a segment that its file lacks, and its newest ones in the [WriteCache]. Owned by
+/// the cache's loop.
 ///
-/// Its positions in the segment are ordered: start ≤ flushed ≤ end, and synced ≤ flushed. Bytes
-/// from *start* on are in memory, and bytes before *flushed* are in the file. At most one flush is
-/// in progress, so the file never has a hole.
+/// ```
+/// 0            flushed               indexed                     end
+/// | the file   | stored extents      | extents only in memory    |
+/// ```
 ///
-/// A tail [without a file descriptor][#dropFile] is flushed *by name*: the flush opens the file,
-/// writes, syncs and closes it.
+/// Bytes are *synced* once a start finds them without a replay of the journal. There are two ways
+/// to that: a flush sorts them into the file, or stores only their extents. The second way is taken
+/// while the journal is busy, so that the bytes are written once.
+///
+/// At most one flush is in progress, so the file never has a hole. A tail [without a file
+/// descriptor][#dropFile] is flushed *by name*: the flush opens the file, writes, syncs and closes
+/// it.
 public final class SegmentTail {
   private final WriteCache cache;
-  private final String path;
-  private @Nullable DiskFile file;
+  private final LogId log;
+  private final long base;
   private final Owner owner;
-  private final List<Extent> extents = new ArrayList<>(0);
+  private final TailExtents extents;
   private final List<Waiter> waiters = new ArrayList<>(0);
+  private @Nullable DiskFile file;
 
-  private int start;
-  private int synced;
+  /// The positions up to which the file is synced and written, extents are stored, and frames are
+  /// durable.
+  private int fileSynced;
+
   private int flushed;
+  private int indexed;
+  private int journaled;
   private int end;
 
-  /// The offset after the last append that is wholly synced, flushed or cached.
+  /// The offsets after the last appends that lie wholly before those positions.
   private long syncedOffset;
 
   private long flushedOffset;
+  private long journaledOffset;
   private long endOffset;
 
-  /// The positions up to which a flush or a sync was requested.
+  /// The ends of the last append that went to the journal, and of the last that did not.
+  private int framesEnd;
+
+  private int bypassEnd;
+
+  /// Keeps the bytes in memory that are neither in the journal nor in the file.
+  private PageChain.@Nullable Link held;
+
+  /// The journal's file with the first byte after `flushed`, if that is before [#extents].
+  private long storedFile = JournalFiles.NONE;
+
+  /// The positions up to which a flush or a sync was requested, and up to which it is urgent.
   private int flushWanted;
 
   private int syncWanted;
-
-  /// The position up to which a request was urgent.
   private int urgentEnd;
 
-  /// Whether [#commit] was called since the last flush began.
-  private boolean commitWanted;
+  /// The journal wants the bytes before this position sorted, and those in its files before this
+  /// number. Such flushes may use the reserved disk space.
+  private int reclaimedEnd;
 
-  /// The position up to which commits go to the file, and need its sync.
-  private int commitEnd;
+  private long reclaimedFile;
 
-  private @Nullable Remainders remainders;
+  /// A reader wants the bytes before this position in the file.
+  private int sortWanted;
 
-  private int lastFlushBytes;
+  private long grownNanos;
   private int droppedAt;
   private boolean next;
-  private boolean flushing;
-
-  /// Syncs of one file don't overlap: if one of them failed, the other could still succeed.
-  private boolean syncing;
-
+  private @Nullable Flush flushing;
+  private boolean paused;
   private boolean stalled;
   private boolean closed;
 
-  /// The task for the end of the flush by name that is in progress; null if there is no such flush.
-  private @Nullable Runnable afterFlushByName;
-
-  /// @param position the size of the file, which is synced
-  /// @param offset the offset after the file's last record
-  public SegmentTail(WriteCache cache, DiskFile file, int position, long offset, Owner owner) {
+  /// @param extent the segment, which is synced
+  /// @param backlog null if it is sorted
+  public SegmentTail(
+      WriteCache cache, LogId log, SegmentExtent extent, @Nullable Backlog backlog, Owner owner) {
     this.cache = cache;
-    this.path = file.path();
-    this.file = file;
+    this.log = log;
+    this.base = extent.baseOffset();
     this.owner = owner;
-    this.start = position;
-    this.synced = position;
-    this.flushed = position;
-    this.end = position;
-    this.syncedOffset = offset;
-    this.flushedOffset = offset;
-    this.endOffset = offset;
+    this.grownNanos = cache.loop().nanos();
+    this.end = extent.size();
+    this.extents = new TailExtents(end);
+    this.flushed = backlog == null ? end : backlog.position();
+    this.fileSynced = flushed;
+    this.endOffset = extent.nextOffset();
+    this.syncedOffset = endOffset;
+    this.flushedOffset = backlog == null ? endOffset : base;
+    if (backlog != null) {
+      indexed = end;
+      storedFile = backlog.firstFile();
+      cache.dirtied(this, end - flushed);
+    }
   }
 
   /// The log that a tail belongs to.
   public interface Owner {
-    /// Whether the log was read recently. If not, flushed bytes leave the cache at once.
-    boolean hasReaders();
+    /// Whether the log's readers will probably want the file's newest bytes soon.
+    boolean wantsPageCache(boolean areNewest);
 
-    /// Whether the log's files were read recently. If so, flushes go through the page cache.
-    boolean hasLaggingReaders();
+    /// Keeps the log's files from being replaced, until [#endUseOfNames].
+    ///
+    /// @param retry runs later, if this returns false
+    boolean beginUseOfNames(Runnable retry);
 
-    /// Whether the log's newest records came from a leader, so that consumers rarely read them
-    /// here.
-    boolean isFollowing();
+    void endUseOfNames();
 
-    /// Appends the segment's last bytes to the journal, and runs `done` once they are durable.
-    void journal(SegmentTail tail, int position, ByteBuffer bytes, long endOffset, Runnable done);
-
-    /// A flush by name could open no file. It is retried until it succeeds.
-    default void lacksFiles(IOException cause) {}
+    /// A flush could open no file. It is retried until it succeeds.
+    void lacksFiles(IOException cause);
 
     /// A flush has completed.
     void flushed();
+
+    /// A flush has written zeros in place of bytes that are damaged in the journal.
+    void missedBytes(long segmentBase);
 
     /// A flush found the disk full even without its reserve. It is retried until it succeeds.
     void stalled();
@@ -113,81 +146,150 @@ public final class SegmentTail {
     /// A client waits for it.
     URGENT,
 
-    /// The flush overtakes a long queue of background flushes, because a checkpoint, a reclaim of
-    /// the journal or a segment roll waits for it.
+    /// The flush overtakes a long queue of background flushes, because a checkpoint or a segment
+    /// roll waits for it.
     NEXT,
+
     /// It takes its turn with the other background flushes.
     BACKGROUND
   }
 
-  /// Copies batches to the end of the segment. The cache must have admitted them.
+  /// Extends the segment by an append that the cache has admitted. Its bytes must follow, by
+  /// [#addFrame] or [#addBypassing].
   ///
-  /// @param nextOffset the offset after their last record
-  public void append(int position, ByteBuffer batches, long nextOffset) {
+  /// @param nextOffset the offset after its last record
+  public void grow(int position, int size, long nextOffset) {
     Invariant.check(!closed, "a closed tail must not grow", this);
     Invariant.equal(position, end, "appends must be contiguous", this);
     Invariant.ordered(endOffset + 1, nextOffset, "an append must raise the offset", this);
-    cache.dirtied(this, batches.remaining());
-    for (int from = batches.position(); from < batches.limit(); ) {
-      Extent last = extentWithSpace(batches.limit() - from);
-      int count = Math.min(batches.limit() - from, last.capacity - last.length);
-      last.page.bytes().put(last.index + last.length, batches, from, count);
-      last.length += count;
-      end += count;
-      from += count;
-    }
+    cache.dirtied(this, size);
+    end += size;
     endOffset = nextOffset;
+  }
+
+  /// Notes bytes that the journal's writer has copied into the chain.
+  public void addFrame(int length, long chainPosition) {
+    add(length, chainPosition, TailExtents.PENDING);
+    framesEnd = end;
+  }
+
+  /// Copies an append that will not go to the journal. The caller must request its flush.
+  public void addBypassing(ByteBuffer batches) {
+    PageChain chain = cache.chain();
+    int size = batches.remaining();
+    // A direct write needs no copy of bytes that are aligned as in the file.
+    long at =
+        size >= cache.settings().uncachedBytesMin()
+            ? chain.align(end - size, Folder.SECTOR_BYTES)
+            : chain.end();
+    chain.append(batches, batches.position(), size);
+    add(size, at, TailExtents.NOT_JOURNALED);
+    bypassEnd = end;
+    held = held == null ? chain.hold(at) : held;
+  }
+
+  private void add(int length, long chainPosition, long address) {
+    if (extents.isFull()) {
+      dropExtents(start());
+    }
+    extents.add(length, chainPosition, address);
+    if (cache.extentAdded(extents.count()) && syncWanted <= synced()) {
+      syncWanted = journaled;
+      schedule();
+    }
+  }
+
+  /// Notes that the frame which ends at a position is durable.
+  ///
+  /// @param nextOffset the offset after the last append that is whole with this frame
+  public void journaled(int position, long address, long nextOffset) {
+    extents.journaled(position, address);
+    grownNanos = cache.loop().nanos();
+    journaled = position;
+    journaledOffset = nextOffset;
     schedule();
   }
 
-  /// Requests that all bytes so far are written to the file.
+  /// Whether a flush of the next append would first have to sort much, or to read the journal.
+  public boolean hasBacklog() {
+    return flushed < end
+        && (indexed > flushed
+            || framesEnd - flushed > cache.settings().flushBytes()
+            || start() > flushed);
+  }
+
+  /// Requests that a task which opens the segment by name finds all bytes so far.
   public void flush(Priority priority) {
     flushWanted = end;
-    if (priority == Priority.URGENT && flushed < end) {
+    if (priority == Priority.URGENT && storedBytes() < end) {
       urgentEnd = end;
     }
     schedule();
   }
 
-  /// Requests that all bytes so far are written and synced.
+  /// Requests that all bytes so far are synced.
   public void sync(Priority priority) {
     syncWanted = end;
-    next |= priority == Priority.NEXT && synced < end;
+    next |= priority == Priority.NEXT && synced() < end;
     if (priority == Priority.URGENT) {
       urgentEnd = end;
     }
     schedule();
   }
 
-  /// Requests that all bytes so far become durable: whole sectors in the file, and the remainder in
-  /// the journal. Tails commit in turn, and the appends that arrive while this tail waits become
-  /// part of its commit.
-  public void commit() {
-    commitWanted = true;
-    schedule();
-  }
-
   /// Flushes urgently, then runs `task`; also if the tail is closed or [stalled][#isStalled] first.
   /// Possibly before this call returns.
   public void flush(Runnable task) {
+    int position = end;
     flush(Priority.URGENT);
-    await(new Waiter(end, false, task));
+    await(() -> stalled || storedBytes() >= position, task);
   }
 
   /// Syncs in the background, then runs `task`; also if the tail is closed first. Possibly before
   /// this call returns.
   public void sync(Runnable task) {
+    int position = end;
     sync(Priority.BACKGROUND);
-    await(new Waiter(end, true, task));
+    await(() -> synced() >= position, task);
+  }
+
+  /// Sorts the bytes before a position out of turn, then runs `task`; also if the tail is closed or
+  /// the disk is full first. Possibly before this call returns.
+  public void sort(int position, Runnable task) {
+    sortWanted = Math.max(sortWanted, position);
+    next |= flushed < position;
+    schedule();
+    await(() -> stalled || flushed >= position, task);
+  }
+
+  /// Syncs the bytes in the journal's files before one number, and sorts those before another. Then
+  /// runs `task`, like [#sort].
+  public void reclaim(long replayedFile, long sortedFile, Runnable task) {
+    int position = extents.endBefore(replayedFile, synced());
+    syncWanted = Math.max(syncWanted, position);
+    reclaimedEnd = Math.max(reclaimedEnd, extents.endBefore(sortedFile, fileSynced));
+    reclaimedFile = sortedFile;
+    schedule();
+    await(() -> stalled || (synced() >= position && !isReclaimDue()), task);
+  }
+
+  /// The journal's oldest file with bytes that are not synced in the segment's file.
+  public long oldestFile() {
+    return fileSynced < extents.from() ? storedFile : extents.fileFrom(fileSynced);
+  }
+
+  /// The journal's oldest file with bytes that a start would find only by a replay.
+  public long replayedFile() {
+    return extents.fileFrom(synced());
   }
 
   /// Whether [#dropFile] must wait for a sync. Linux may report a failed write only to a descriptor
   /// that was open at the time.
   public boolean needsFile() {
-    return flushing || isDue() || synced < flushed;
+    return fileSynced < flushed || bypassEnd > flushed || (flushing != null && !flushing.syncs());
   }
 
-  /// Stops using the file's descriptor. The dirty bytes stay in the cache.
+  /// Stops using the file's descriptor.
   public void dropFile() {
     Invariant.check(!needsFile(), "written bytes must be synced through their descriptor", this);
     file = null;
@@ -200,49 +302,19 @@ public final class SegmentTail {
     return end - droppedAt >= cache.settings().flushBytes();
   }
 
-  /// Continues with a new descriptor of the same file.
-  public void useFile(DiskFile reopened) {
-    file = reopened;
+  /// Continues with a descriptor of the segment's file.
+  public void useFile(DiskFile opened) {
+    file = opened;
   }
 
-  /// Whether a flush may still open the file by its name, even if the tail is closed.
+  /// Whether a flush may still open files by their names, even if the tail is closed.
   public boolean isFlushingByName() {
-    return afterFlushByName != null;
+    return flushing != null && flushing.usesNames();
   }
 
-  /// Runs `task` when the flush by name of this closed tail has ended.
-  public void afterFlushByName(Runnable task) {
-    Invariant.check(closed && isFlushingByName(), "a flush by name must be in progress", this);
-    afterFlushByName = task;
-  }
-
-  void flushByNameEnded() {
-    Runnable task = Objects.requireNonNull(afterFlushByName);
-    afterFlushByName = null;
-    task.run();
-  }
-
-  /// The same flush through the descriptor that the tail has got since it began, if it has one.
-  Flush throughFile(Flush flush) {
-    if (file == null || !flush.isByName()) {
-      return flush;
-    }
-    flushByNameEnded();
-    return flush.retry(file.slice(0, 0));
-  }
-
-  void lacksFiles(IOException cause) {
-    owner.lacksFiles(cause);
-  }
-
-  /// Callable on any thread.
-  String path() {
-    return path;
-  }
-
-  /// The first position that is in memory.
+  /// The position from which all bytes are in memory.
   public int start() {
-    return start;
+    return extents.cachedFrom(cache.chain());
   }
 
   /// The number of the segment's bytes that are in its file.
@@ -250,19 +322,28 @@ public final class SegmentTail {
     return flushed;
   }
 
+  /// The number of bytes that a task finds by the segment's name.
+  public int storedBytes() {
+    return Math.max(flushed, indexed);
+  }
+
+  /// The time since its last frame was written.
+  public long idleMs() {
+    return journaled < framesEnd ? 0 : (cache.loop().nanos() - grownNanos) / 1_000_000;
+  }
+
+  public int unsortedBytes() {
+    return end - flushed;
+  }
+
   /// Records before this offset are in the file. It may lag behind [#flushedBytes].
   public long flushedOffset() {
     return flushedOffset;
   }
 
-  /// Records before this offset are synced in the file.
+  /// Records before this offset are synced.
   public long syncedOffset() {
     return syncedOffset;
-  }
-
-  /// Like [#syncedOffset], with the records that [#commit] has made durable.
-  public long durableOffset() {
-    return Math.max(syncedOffset, remainders == null ? 0 : remainders.durableOffset(synced));
   }
 
   public boolean isFlushed() {
@@ -275,35 +356,51 @@ public final class SegmentTail {
   }
 
   public boolean isSynced() {
-    return synced == end;
+    return synced() == end;
+  }
+
+  /// Whether all bytes are synced in the file, so that the journal is not needed for them.
+  public boolean isSorted() {
+    return fileSynced == end;
   }
 
   /// Pins the cached bytes from one position to a later one.
   public PinnedRange pin(int from, int to) {
+    cache.wasRead();
     return pin(from, to, false);
   }
 
   private PinnedRange pin(int from, int to, boolean ofFlush) {
-    Invariant.ordered(start, from, "pinned bytes must be cached", this);
-    Invariant.ordered(from, to, "a pinned range must not be negative", this);
+    Invariant.check(from == to || start() <= from, "pinned bytes must be cached", this);
     Invariant.ordered(to, end, "pinned bytes must have been appended", this);
-    List<Extent> holding =
-        from == to ? List.of() : extents.subList(indexOf(from), indexOf(to - 1) + 1);
-    return new PinnedRange(cache.pool(), holding, from, to, ofFlush);
+    var range = new PinnedRange(cache.pool(), from, ofFlush);
+    extents.pin(range, to, cache.chain());
+    return range;
   }
 
-  /// Drops all bytes, flushed or not. A flush that is in progress continues.
+  /// For [SegmentFile#of]: the entries of the extents in a range that may not be stored.
+  public ByteBuffer entries(int from, int to) {
+    return extents.entries(Math.max(from, storedBytes()), to);
+  }
+
+  /// Forgets the segment. A flush that is in progress continues.
   public void close() {
     Invariant.check(!closed, "a tail must be closed once", this);
     closed = true;
-    cache.closed(this, end - flushed);
-    dropBefore(end);
+    cache.cleaned(this, end - flushed, false);
+    cache.extentsDropped(extents.dropBefore(end));
+    holdUnflushed();
     notifyWaiters();
+  }
+
+  /// Where its first unsorted byte is in the chain, as far as it is cached.
+  long chainPosition() {
+    return extents.chainPositionFrom(flushed, cache.chain());
   }
 
   /// Whether a client waits for the next flush.
   boolean isUrgent() {
-    return isDue() && (syncWanted > synced ? synced : flushed) < urgentEnd;
+    return isStoreDue() && (syncWanted > synced() ? synced() : storedBytes()) < urgentEnd;
   }
 
   /// See [Priority#NEXT].
@@ -311,233 +408,196 @@ public final class SegmentTail {
     return next;
   }
 
-  boolean awaitsCommit() {
-    return commitWanted;
-  }
-
   /// Whether a flush should begin.
   boolean isDue() {
-    return isIdle()
-        && (awaitsCommit()
-            || syncWanted > synced
-            || flushWanted > flushed
-            || end - flushed >= cache.settings().flushBytes());
+    return flushing == null
+        && !paused
+        && !closed
+        && (isStoreDue() || isReclaimDue() || sortWanted > flushed);
   }
 
-  /// Whether a flush may begin. A flush that syncs lets the sync of earlier commits go first.
-  boolean isIdle() {
-    return !flushing && !closed && !(syncWanted > synced && (syncing || isSyncDue()));
+  /// Extents can be stored only once their frames are durable.
+  private boolean isStoreDue() {
+    int wanted =
+        Math.max(
+            syncWanted > synced() ? syncWanted : 0, flushWanted > storedBytes() ? flushWanted : 0);
+    return wanted > 0 && (wanted <= Math.max(journaled, flushed) || sortsAll());
   }
 
-  /// Begins a flush. If the flush is due only because the tail is full, the last, partial sector is
-  /// left unwritten, so that the next write is aligned too. If such a flush goes through the page
-  /// cache, it is also synced. Otherwise dirty pages would pile up, and one large sync would later
-  /// delay the journal.
-  Flush beginFlush() {
+  private boolean isReclaimDue() {
+    return fileSynced < reclaimedEnd || (fileSynced < extents.from() && storedFile < reclaimedFile);
+  }
+
+  /// Whether the next flush should write all bytes to the file, rather than store their extents.
+  private boolean sortsAll() {
+    boolean isCheap = end - flushed <= cache.settings().cheapBytesMax() || !cache.isJournalBusy();
+    return bypassEnd > flushed || (isCheap && indexed <= flushed && start() <= flushed);
+  }
+
+  /// Begins a flush; null if that must wait until the log's files are replaced.
+  @Nullable Flush beginFlush() {
     Invariant.check(isDue(), "a flush must be due", this);
-    flushing = true;
+    boolean usesNames = file == null || !sortsAll() || start() > flushed;
+    if (usesNames && !owner.beginUseOfNames(this::resume)) {
+      paused = true;
+      return null;
+    }
     next = false;
-    afterFlushByName = file == null ? () -> {} : null;
-    boolean syncs = syncWanted > synced || file == null;
-    int sectorsEnd = end & -Folder.SECTOR_BYTES;
-    boolean whole = syncs || flushWanted > flushed || sectorsEnd <= flushed;
-    int to = whole ? end : sectorsEnd;
-    boolean commits = awaitsCommit();
-    if (commits) {
-      commitWanted = false;
-      commitEnd = to;
-      journalFrom(to);
+    FileSlice lease = file == null ? null : file.slice(0, 0);
+    boolean syncs = usesNames || syncWanted > synced() || isReclaimDue();
+    boolean isOptional = !isStoreDue() && !isReclaimDue() && !sortsAll();
+    flushing = new Flush(this, log, base, lease, nextStep(), usesNames, syncs, isOptional);
+    return flushing;
+  }
+
+  private Flush.Step nextStep() {
+    if (isStoreDue() && !sortsAll()) {
+      int to = Math.max(journaled, storedBytes());
+      long offset = journaled > flushed ? journaledOffset : flushedOffset;
+      return new Flush.Index(storedBytes(), to, offset, extents.entries(storedBytes(), to));
     }
-    boolean uncached =
-        file != null
-            && (commits || to - flushed >= cache.settings().uncachedBytesMin())
-            && !wantsPageCache();
-    syncs |= !(whole || uncached || commits || syncing || isSyncDue());
-    syncing |= syncs;
-    return new Flush(
-        this,
-        file == null ? null : file.slice(0, 0),
+    int limit =
+        (int)
+            Math.min(
+                flushed < extents.from() ? extents.from() : end,
+                (long) flushed + cache.settings().sortedBytesMax());
+    int to = sortsAll() ? end : Math.clamp(Math.max(reclaimedEnd, sortWanted), flushed, limit);
+    int cachedFrom = Math.clamp(start(), flushed, to);
+    boolean isUncached =
+        to - flushed >= cache.settings().uncachedBytesMin() || flushed < extents.from();
+    return new Flush.Sort(
         flushed,
-        to - flushed,
-        pin(flushed, to, true),
+        to,
+        flushed < extents.from() && storedFile < reclaimedFile ? limit : to,
+        reclaimedFile,
         to == end ? endOffset : flushedOffset,
-        uncached,
-        syncs);
+        entries(flushed, cachedFrom),
+        pin(cachedFrom, to, true),
+        indexed > flushed ? indexed : 0,
+        isUncached && !owner.wantsPageCache(cachedFrom == flushed && to == end));
   }
 
-  /// Whether written commits wait for a [CommitSync] that may begin.
-  boolean isSyncDue() {
-    return !syncing && !closed && synced < Math.min(commitEnd, flushed);
-  }
-
-  CommitSync beginSync() {
-    Invariant.check(isSyncDue(), "a sync must be due", this);
-    syncing = true;
-    return new CommitSync(this, Objects.requireNonNull(file).slice(0, 0), flushed, flushedOffset);
-  }
-
-  /// Ends a sync that has succeeded.
-  void synced(CommitSync sync) {
-    if (!closed) {
-      synced(sync.position(), sync.offset());
-      progressed();
+  /// Ends a flush that has succeeded.
+  void flushed(Flush.Result result) {
+    Flush flush = endFlush();
+    stalled = false;
+    if (closed) {
+      return;
     }
-  }
-
-  private void synced(int position, long offset) {
-    Invariant.check(syncing, "a sync must end once", this);
-    Invariant.ordered(synced, position, "syncs must end in order", this);
-    syncing = false;
-    synced = position;
-    syncedOffset = offset;
-  }
-
-  private void progressed() {
-    Invariant.ordered(synced, flushed, "only flushed bytes can be synced", this);
-    Invariant.ordered(flushed, end, "only appended bytes can be flushed", this);
+    if (flush.step() instanceof Flush.Sort) {
+      Invariant.equal(flush.step().position(), flushed, "a flush must continue the file", this);
+      int size = result.end() - flushed;
+      flushed = result.end();
+      flushedOffset = flushed == end ? endOffset : flush.step().endOffset();
+      storedFile = result.nextFile() == JournalFiles.NONE ? storedFile : result.nextFile();
+      cache.cleaned(this, size, true);
+      holdUnflushed();
+    } else {
+      indexed = result.end();
+    }
+    if (flush.syncs()) {
+      fileSynced = flushed;
+      syncedOffset = Math.max(syncedOffset, Math.max(flushedOffset, flush.step().endOffset()));
+    }
+    Invariant.ordered(storedBytes(), end, "only appended bytes can be flushed", this);
+    dropExtents(start());
+    if (result.hasMissedBytes()) {
+      owner.missedBytes(base);
+    }
     schedule();
     owner.flushed();
     notifyWaiters();
   }
 
-  private void journalFrom(int position) {
-    if (position < end) {
-      ByteBuffer bytes = ByteBuffer.allocate(end - position);
-      PinnedRange range = pin(position, end, true);
-      range.buffers().forEach(bytes::put);
-      range.release();
-      remainders = remainders == null ? new Remainders() : remainders;
-      owner.journal(this, position, bytes.flip(), endOffset, remainders.add(position, endOffset));
-    }
-  }
-
-  /// Ends a flush that has succeeded.
-  void flushed(Flush flush) {
-    Invariant.check(flushing, "a flush must end once", this);
-    flushing = false;
-    stalled = false;
+  /// Ends a flush that has lacked disk space or file descriptors. [#resume] must follow.
+  void notFlushed(IOException lack) {
+    endFlush();
+    paused = true;
     if (closed) {
       return;
+    } else if (ResourceExhaustion.ofFiles(lack)) {
+      owner.lacksFiles(lack);
+      return;
     }
-    Invariant.equal(flush.position(), flushed, "a flush must continue the file", this);
-    lastFlushBytes = flush.size();
-    flushed += flush.size();
-    flushedOffset = flush.endOffset();
-    if (flush.syncs()) {
-      synced(flushed, flushedOffset);
+    // Those who want bytes sorted learn of the failure, and ask again.
+    sortWanted = 0;
+    reclaimedEnd = 0;
+    reclaimedFile = 0;
+    stalled = true;
+    if (isStoreDue()) {
+      owner.stalled();
     }
-    cache.flushed(this, flush.size());
-    keepOrDropFlushed(flush.position());
-    progressed();
+    notifyWaiters();
   }
 
-  void stalled() {
-    if (!closed) {
-      stalled = true;
-      owner.stalled();
-      notifyWaiters();
+  void resume() {
+    paused = false;
+    stalled &= isStoreDue();
+    schedule();
+  }
+
+  /// Ends a flush, whatever its result.
+  Flush endFlush() {
+    Flush flush = requireNonNull(flushing);
+    flushing = null;
+    flush.release();
+    if (flush.usesNames()) {
+      cache.loop().post(owner::endUseOfNames);
     }
+    return flush;
   }
 
   boolean isClosed() {
     return closed;
   }
 
-  /// Drops the extents that end at or before a position and are flushed.
-  void evict(int position) {
-    dropBefore(Math.min(position, flushed));
+  private int synced() {
+    return Math.max(fileSynced, indexed);
   }
 
-  private boolean wantsPageCache() {
-    return owner.hasLaggingReaders() || (!owner.isFollowing() && cache.isWrittenSlowly());
+  private void holdUnflushed() {
+    PageChain.Link before = held;
+    held = bypassEnd > flushed && !closed ? cache.chain().hold(chainPosition()) : null;
+    if (before != null) {
+      cache.chain().release(before);
+    }
+  }
+
+  /// Drops the synced extents before a position.
+  private void dropExtents(int position) {
+    storedFile = oldestFile();
+    cache.extentsDropped(extents.dropBefore(Math.min(position, synced())));
   }
 
   private void schedule() {
     if (isDue()) {
       cache.flusher().schedule(this);
     }
-    if (isSyncDue()) {
-      cache.flusher().scheduleSync(this);
-    }
   }
 
-  /// Extents grow with the tail, so that a slow partition takes little memory.
-  private Extent extentWithSpace(int bytes) {
-    if (extents.isEmpty() || extents.getLast().length == extents.getLast().capacity) {
-      int expected = Math.max(bytes, Math.max(end - start, lastFlushBytes));
-      extents.add(cache.allocate(this, end, expected));
-    }
-    return extents.getLast();
-  }
-
-  private void keepOrDropFlushed(int from) {
-    if (!owner.hasReaders()) {
-      dropBefore(flushed);
-    } else if (from < flushed) {
-      for (int i = indexOf(from); i < extents.size() && extents.get(i).end() <= flushed; i++) {
-        cache.evictLater(extents.get(i));
-      }
-    }
-  }
-
-  private void dropBefore(int position) {
-    int count = 0;
-    while (count < extents.size() && extents.get(count).end() <= position) {
-      start = extents.get(count).end();
-      cache.free(extents.get(count++));
-    }
-    extents.subList(0, count).clear();
-  }
-
-  /// The index of the extent that holds a cached position.
-  private int indexOf(int position) {
-    int low = 0;
-    int high = extents.size() - 1;
-    while (low < high) {
-      int middle = (low + high + 1) >>> 1;
-      if (extents.get(middle).position <= position) {
-        low = middle;
-      } else {
-        high = middle - 1;
-      }
-    }
-    return low;
-  }
-
-  private void await(Waiter waiter) {
-    if (isOver(waiter)) {
-      waiter.task.run();
+  private void await(BooleanSupplier isOver, Runnable task) {
+    if (closed || isOver.getAsBoolean()) {
+      task.run();
     } else {
-      waiters.add(waiter);
+      waiters.add(new Waiter(isOver, task));
     }
   }
 
   private void notifyWaiters() {
-    for (Waiter next = takeOver(); next != null; next = takeOver()) {
-      next.task.run();
-    }
-  }
-
-  private @Nullable Waiter takeOver() {
     for (int i = 0; i < waiters.size(); i++) {
-      if (isOver(waiters.get(i))) {
-        return waiters.remove(i);
+      if (closed || waiters.get(i).isOver.getAsBoolean()) {
+        waiters.remove(i).task.run();
+        // The task may have changed the list.
+        i = -1;
       }
     }
-    return null;
-  }
-
-  private boolean isOver(Waiter waiter) {
-    return closed
-        || (waiter.synced ? synced >= waiter.position : stalled || flushed >= waiter.position);
   }
 
   @Override
   public String toString() {
-    return "%s: start %d, synced %d, flushed %d, end %d"
-        .formatted(path, start, synced, flushed, end);
+    return "%s: file synced %d, flushed %d, indexed %d, end %d"
+        .formatted(LogFiles.segment(log, base), fileSynced, flushed, indexed, end);
   }
 
-  /// A task that waits until the bytes before a position are flushed or synced.
-  private record Waiter(int position, boolean synced, Runnable task) {}
+  private record Waiter(BooleanSupplier isOver, Runnable task) {}
 }

@@ -12,8 +12,8 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One loop's share of the file `reserve`, which holds disk space for the bytes that are in the
-/// write cache but not yet in their segments. Owned by that loop.
+/// One loop's share of the file `reserve`, which holds disk space for the bytes that are not in the
+/// journal yet, and for sorting the journal's oldest file. Owned by that loop.
 ///
 /// A flush that finds the disk full takes its space from the file. No append is admitted until that
 /// space is reserved again. All changes of the file run in one lane, so that one loop's growth
@@ -41,6 +41,10 @@ final class SpaceReserve {
   /// The space that appends may count on; none after a flush found the disk full.
   long usableBytes() {
     return spentBytes > 0 ? 0 : shareBytes;
+  }
+
+  boolean isSpent() {
+    return spentBytes > 0;
   }
 
   /// Reserves at least `bytesMin` more, and enough to make `totalBytes` usable.
@@ -96,7 +100,7 @@ final class SpaceReserve {
               spentBytes = Math.max(1, spentBytes + spent.bytes);
               if (!spent.written && !exhausted) {
                 LOG.error(
-                    "log directory {} has used up its reserve: acknowledged records stay in memory and in the journal, and a restart needs free space",
+                    "log directory {} has used up its reserve: acknowledged records stay in the journal until there is free space",
                     disk.path());
               }
               exhausted = !spent.written;

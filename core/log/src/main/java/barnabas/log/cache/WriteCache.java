@@ -1,5 +1,6 @@
 package barnabas.log.cache;
 
+import barnabas.log.file.JournalFiles;
 import barnabas.world.Disk;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;
@@ -8,6 +9,7 @@ import barnabas.world.Meter;
 import barnabas.world.Outcome;
 import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,21 +17,23 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The segment tails of one loop in one log directory. Owned by that loop.
+/// The newest appends of one loop in one log directory, and the tails of their segments. Owned by
+/// that loop.
 ///
 /// An append is admitted if there is memory for it and its disk space is reserved; otherwise it
-/// waits, in arrival order. Bytes are *dirty* until they are flushed. When dirty bytes take half of
-/// the memory, the tails that have been dirty longest are flushed. Flushed bytes stay for readers
-/// until their memory is needed, or for a few seconds.
+/// waits, in arrival order. Bytes are *dirty* until they are sorted into their segment's file. The
+/// oldest bytes leave the memory when it is needed, dirty or not, as soon as they are durable.
 public final class WriteCache {
   private static final long TRIM_MS = 5_000;
-  private static final long KEPT_NANOS = 10_000_000_000L;
+
+  private static final long PINNED_NANOS = 2_000_000_000L;
   private static final long BLOCKED_NANOS = 20_000_000_000L;
 
   /// The reserve grows by at most this many full tails at a time, unless one append needs more.
   private static final int GROWTH_TAILS_MAX = 4;
 
-  private static final int EXTENT_ALIGNMENT = 64;
+  /// The extents in memory take about a sixth of the cache's size on the heap.
+  private static final int BYTES_PER_EXTENT = 128;
 
   private final Loop loop;
   private final CacheSettings settings;
@@ -41,25 +45,29 @@ public final class WriteCache {
   private final Meter.Counter flushedBytes;
   private final Consumer<IOException> failed;
 
-  /// The tails with dirty bytes, by the time of their last flush or first append.
-  private final LinkedHashSet<SegmentTail> dirty = new LinkedHashSet<>();
+  private final PageChain chain;
 
-  /// Flushed extents, oldest first.
-  private final LinkedHashSet<Extent> evictable = new LinkedHashSet<>();
+  /// The tails with dirty bytes.
+  private final LinkedHashSet<SegmentTail> dirty = new LinkedHashSet<>();
 
   /// The logs that wait for admission, with the size of their next append.
   private final LinkedHashMap<Waiter, Integer> waiting = new LinkedHashMap<>();
 
   private long dirtyBytes;
-  private long evictableBytes;
+  private int extents;
+  private boolean isJournalBusy;
 
   /// When appends began to wait, or the last of them was admitted.
   private long progressNanos;
 
-  /// The page that small extents are taken from, and how much of it is taken.
-  private @Nullable Page shared;
+  /// The chain's end at the last trim and at the one before, and whether it was read since then.
+  private long trimmedEnd;
 
-  private int sharedBytes;
+  private long earlierEnd;
+  private boolean wasRead;
+
+  /// When responses were last allowed to pin bytes.
+  private long unpinnedNanos;
 
   private @Nullable Waiter resumed;
   private boolean resumeDue;
@@ -69,21 +77,18 @@ public final class WriteCache {
 
   /// @param failed takes the directory offline
   public WriteCache(
-      Loop loop,
-      Disk disk,
-      CacheSettings settings,
-      PagePool pool,
-      Meter meter,
-      Consumer<IOException> failed) {
+      Loop loop, Disk disk, CacheSettings settings, Meter meter, Consumer<IOException> failed) {
     this.loop = loop;
     this.settings = settings;
-    this.pool = pool;
+    this.pool = new PagePool(loop, disk, settings);
+    this.chain = new PageChain(pool, settings.pageBytes());
+    this.unpinnedNanos = loop.nanos();
     this.disk = disk;
     this.failed = failed;
     this.waits = meter.counter("log_cache_waits", "directory", disk.path());
     this.flushedBytes = meter.counter("log_cache_flushed_bytes", "directory", disk.path());
     this.reserve = new SpaceReserve(loop, disk);
-    this.flusher = new Flusher(loop, disk, settings.flushBytes(), reserve, this::victim, failed);
+    this.flusher = new Flusher(loop, disk, settings.flushBytes(), reserve, failed);
     pool.onRelease(this::resumeSoon);
   }
 
@@ -137,10 +142,62 @@ public final class WriteCache {
   /// Whether responses may pin more bytes. Clients that do not read their responses could otherwise
   /// hold any amount of memory.
   public boolean mayPin() {
-    return pool.pinnedBytes() < settings.bytesMax() / 2;
+    boolean may = pool.pinnedBytes() < settings.bytesMax() / 2;
+    unpinnedNanos = may ? loop.nanos() : unpinnedNanos;
+    return may;
   }
 
-  CacheSettings settings() {
+  /// Whether [#mayPin] has been false for long, so that readers should not wait for it.
+  public boolean isPinnedForLong() {
+    return loop.nanos() - unpinnedNanos >= PINNED_NANOS;
+  }
+
+  /// Memory for a response that a disk task reads.
+  public PinnedRange allocate(int position, int size) {
+    trimSoon();
+    return PinnedRange.allocate(pool, position, size);
+  }
+
+  public PageChain chain() {
+    trimSoon();
+    return chain;
+  }
+
+  /// Notes whether the journal leaves the device time for sorting.
+  public void journalIsBusy(boolean isBusy) {
+    isJournalBusy = isBusy;
+  }
+
+  /// Frees reserved space until a write succeeds, because the journal has no file for bytes that
+  /// were admitted.
+  ///
+  /// @param write returns false if the disk is full
+  public void spendReserve(int bytes, Disk.Task<Boolean> write, Outcome<Boolean> written) {
+    reserve.spend(bytes, write, written);
+  }
+
+  /// Whether the disk was found full since the reserve was last whole.
+  public boolean lacksSpace() {
+    return growthFailed || reserve.isSpent();
+  }
+
+  /// Takes disk space that has become free for the reserve, and evicts what was sorted.
+  public void reclaimed() {
+    if (lacksSpace()) {
+      growReserve(neededBytes(0));
+    }
+    evictSorted();
+  }
+
+  boolean isJournalBusy() {
+    return isJournalBusy;
+  }
+
+  Loop loop() {
+    return loop;
+  }
+
+  public CacheSettings settings() {
     return settings;
   }
 
@@ -152,130 +209,67 @@ public final class WriteCache {
     return flusher;
   }
 
-  /// Whether the page cache would keep the directory's flushes for minutes.
-  boolean isWrittenSlowly() {
-    return disk.device().writtenBytesPerSecond() < settings.pageCacheBytesPerSecond();
+  void wasRead() {
+    wasRead = true;
   }
 
-  /// Allocates cache memory for a tail that is expected to grow by `expectedBytes`. If the tail
-  /// gets a whole page, its bytes have the same sector alignment in the page as in the file, which
-  /// a direct write requires.
-  Extent allocate(SegmentTail tail, int position, int expectedBytes) {
-    int pageBytes = settings.pageBytes();
-    if (expectedBytes >= pageBytes / 4) {
-      int index = position % Folder.SECTOR_BYTES;
-      return new Extent(tail, pool.take(), index, pageBytes - index, position);
-    }
-    Page page = shared;
-    if (page == null) {
-      page = pool.take();
-      shared = page;
-      sharedBytes = 0;
-    }
-    int wanted = Math.ceilDiv(expectedBytes, EXTENT_ALIGNMENT) * EXTENT_ALIGNMENT;
-    Extent extent =
-        new Extent(tail, page, sharedBytes, Math.min(wanted, pageBytes - sharedBytes), position);
-    pool.share(page);
-    sharedBytes += extent.capacity;
-    if (sharedBytes == pageBytes) {
-      shared = null;
-      pool.release(page);
-    }
-    return extent;
+  /// Counts an extent, and returns whether its tail should be synced to bound their number.
+  boolean extentAdded(int ofTail) {
+    return ++extents > settings.bytesMax() / BYTES_PER_EXTENT
+        && ofTail >= extents / Math.max(1, dirty.size());
   }
 
-  /// Takes back an extent that its tail has dropped.
-  void free(Extent extent) {
-    unqueue(extent);
-    pool.release(extent.page);
+  void extentsDropped(int count) {
+    extents -= count;
   }
 
-  /// Queues a flushed extent for eviction.
-  void evictLater(Extent extent) {
-    if (evictable.add(extent)) {
-      extent.evictableNanos = loop.nanos();
-      evictableBytes += extent.capacity;
-    }
-    trimSoon();
-  }
-
-  /// Counts bytes that are about to be appended to a tail.
+  /// Counts bytes that are about to become part of a tail.
   void dirtied(SegmentTail tail, int bytes) {
-    if (tail.isFlushed()) {
+    if (tail.unsortedBytes() == 0 || tail.unsortedBytes() == bytes) {
       dirty.add(tail);
     }
     dirtyBytes += bytes;
-    Invariant.ordered(
-        neededBytes(0) - Folder.SECTOR_BYTES,
-        reserve.usableBytes(),
-        "the space for dirty bytes must be reserved",
-        tail);
-    if (isShortOfMemory()) {
-      flusher.runInBackground();
-    }
   }
 
-  void flushed(SegmentTail tail, int bytes) {
-    flushedBytes.add(bytes);
-    closed(tail, bytes);
-    if (!tail.isFlushed()) {
-      dirty.add(tail);
+  /// Stops counting bytes of a tail that are sorted, or dropped with it.
+  void cleaned(SegmentTail tail, int bytes, boolean areSorted) {
+    if (!areSorted || tail.isFlushed()) {
+      dirty.remove(tail);
     }
-  }
-
-  /// Stops counting a tail and some of its dirty bytes.
-  void closed(SegmentTail tail, int bytes) {
-    dirty.remove(tail);
+    flushedBytes.add(areSorted ? bytes : 0);
     dirtyBytes -= bytes;
     Invariant.ordered(0, dirtyBytes, "dirty bytes must be counted once", tail);
     resumeSoon();
-    trimSoon();
   }
 
-  /// The disk space that the dirty bytes and one more append may need. Each file counts one extra
-  /// sector, since its bytes may extend into a sector that is not allocated yet.
+  /// The disk space that the dirty bytes and one more append may need. Beyond the bytes in memory,
+  /// that is one file of the journal, which is freed before the next is sorted. Each segment counts
+  /// one extra sector, since its bytes may extend into a sector that is not allocated yet.
   private long neededBytes(int appendBytes) {
-    return dirtyBytes + appendBytes + (dirty.size() + 1L) * Folder.SECTOR_BYTES;
+    return Math.min(dirtyBytes, settings.bytesMax() + JournalFiles.BYTES_MAX)
+        + appendBytes
+        + (dirty.size() + 1L) * Folder.SECTOR_BYTES;
   }
 
   /// An append that is too large for the cache is admitted once the cache is half empty.
   private boolean hasMemory(int bytes) {
     long limit = Math.max(settings.bytesMax() - bytes, settings.bytesMax() / 2);
-    while (pool.ownedBytes() > limit && !evictable.isEmpty()) {
-      evict(evictable.getFirst());
-    }
-    return pool.ownedBytes() <= limit && !pool.awaitsSlab(bytes);
-  }
-
-  private boolean isShortOfMemory() {
-    return pool.ownedBytes() - evictableBytes > settings.bytesMax() / 2;
-  }
-
-  /// The next tail to flush for its memory; null if there is no need or no such tail.
-  private @Nullable SegmentTail victim() {
-    if (isShortOfMemory()) {
-      for (SegmentTail tail : dirty) {
-        if (tail.isIdle() && !tail.awaitsCommit()) {
-          tail.flush(SegmentTail.Priority.BACKGROUND);
-          // So that the next search need not pass it.
-          dirty.addLast(tail);
-          return tail;
-        }
+    while (pool.ownedBytes() > limit) {
+      if (!chain.evictBefore(Long.MAX_VALUE)) {
+        return false;
       }
     }
-    return null;
+    return !pool.awaitsSlab(bytes);
   }
 
-  /// An extent that has grown since its flush stays, and is queued again by the next one.
-  private void evict(Extent extent) {
-    unqueue(extent);
-    extent.tail.evict(extent.end());
-  }
-
-  private void unqueue(Extent extent) {
-    if (evictable.remove(extent)) {
-      evictableBytes -= extent.capacity;
+  /// Sorted bytes stay for a few seconds if there are readers.
+  private void evictSorted() {
+    long position = wasRead ? earlierEnd : chain.end();
+    for (Iterator<SegmentTail> all = dirty.iterator();
+        all.hasNext() && position > chain.start(); ) {
+      position = Math.min(position, all.next().chainPosition());
     }
+    while (chain.evictBefore(position)) {}
   }
 
   private void resumeSoon() {
@@ -294,7 +288,6 @@ public final class WriteCache {
         return;
       }
       if (!hasMemory(first.getValue())) {
-        flusher.runInBackground();
         return;
       }
       waiting.remove(first.getKey());
@@ -351,16 +344,11 @@ public final class WriteCache {
 
   private void trim() {
     trimDue = false;
-    while (!evictable.isEmpty()
-        && loop.nanos() - evictable.getFirst().evictableNanos >= KEPT_NANOS) {
-      evict(evictable.getFirst());
-    }
-    Page page = shared;
-    if (page != null && dirty.isEmpty()) {
-      shared = null;
-      pool.release(page);
-    }
-    if (pool.trim() || !evictable.isEmpty()) {
+    earlierEnd = trimmedEnd;
+    trimmedEnd = chain.end();
+    evictSorted();
+    wasRead = false;
+    if (pool.trim() || chain.start() < chain.end()) {
       trimSoon();
     }
   }

@@ -4,14 +4,15 @@ import barnabas.log.Segment;
 import barnabas.log.Segments;
 import barnabas.log.file.SegmentExtent;
 import barnabas.world.FileSlice;
+import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The segments that a compaction pass is reading. They are opened one at a time and stay readable
-/// until released, even if the log closes or deletes them. Owned by the log's loop.
+/// The segments that a compaction pass is reading. They are sorted and opened one at a time, and
+/// stay readable until released, even if the log closes or deletes them. Owned by the log's loop.
 final class HeldSegments {
 
   private final Segments segments;
@@ -33,6 +34,20 @@ final class HeldSegments {
       return;
     }
     Segment segment = wanted.get(sources.size());
+    if (!segment.isInFile(segment.size())) {
+      segment.sort(
+          () -> {
+            if (segment.isInFile(segment.size()) && segments.has(segment)) {
+              hold(wanted, held, refused);
+            } else {
+              refused.accept(
+                  segments.has(segment)
+                      ? new ResourceExhaustion.DiskFull("the segment to compact")
+                      : null);
+            }
+          });
+      return;
+    }
     segments.open(
         segment,
         cause -> {

@@ -256,7 +256,7 @@ final class SegmentCopy {
     }
     DiskFile file = folder.open(path);
     try {
-      times = SegmentTimes.read(folder, path, file, blocks.maxTimestamp());
+      times = SegmentTimes.read(file, () -> folder.times(path), blocks.maxTimestamp());
     } finally {
       file.close();
     }

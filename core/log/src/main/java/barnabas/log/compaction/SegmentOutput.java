@@ -4,6 +4,7 @@ import barnabas.world.DiskFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /// An output stream to a new segment file, which is written in aligned pieces past the page cache.
 /// Passed between a pass's loop and its disk tasks.
@@ -63,7 +64,7 @@ final class SegmentOutput extends OutputStream {
   public void flush() throws IOException {
     gathered.flip();
     int count = gathered.remaining();
-    file.copyUncached(written, gathered);
+    file.writeUncached(written, List.of(gathered));
     written += count;
     gathered.clear();
   }

@@ -1,6 +1,5 @@
 package barnabas.log.directory;
 
-import barnabas.log.cache.PagePool;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.Lanes;
@@ -9,7 +8,6 @@ import barnabas.log.file.LogId;
 import barnabas.log.file.LogSummary;
 import barnabas.log.file.LogTasks;
 import barnabas.log.journal.Journal;
-import barnabas.log.journal.JournalWriter;
 import barnabas.log.recovery.DirectoryRecovery;
 import barnabas.log.recovery.RecoveredLog;
 import barnabas.world.Countdown;
@@ -57,6 +55,7 @@ public final class LogDirectory {
   private final FoundLogs found;
   private final Map<LogId, Long> lostFolders;
   private final List<LogId> futures;
+  private final UnopenedLogs unopened;
   private final LogTable table;
   private final List<LogRegistry> registries = new ArrayList<>();
   private final List<Consumer<IOException>> listeners = new ArrayList<>();
@@ -88,9 +87,10 @@ public final class LogDirectory {
     this.lostFolders = from.lostEnds().folders();
     this.futures = from.futures();
     this.journal = new Journal(from.journal(), disk, loop, settings.journal(), meter);
-    var summaries =
-        new SummaryStore(loop, disk, from.slots(), journal::allowSummaries, this::offline);
-    this.table = new LogTable(loop, disk, from, summaries, this::checkpoint);
+    var summaries = new SummaryStore(loop, disk, from.slots(), this::offline);
+    this.unopened = new UnopenedLogs(loop, disk, from.logs(), this::offline);
+    journal.add(unopened);
+    this.table = new LogTable(loop, disk, from, unopened, summaries, this::checkpoint);
     this.compactor =
         new Compactor(
             loop,
@@ -203,9 +203,9 @@ public final class LogDirectory {
     return clean;
   }
 
-  /// See [Journal#allowGroupVersion2].
-  public void allowGroupVersion2() {
-    journal.allowGroupVersion2();
+  /// See [Journal#finalized].
+  public void finalized() {
+    journal.finalized();
   }
 
   /// The path, for logs. Callable on any loop.
@@ -217,14 +217,12 @@ public final class LogDirectory {
   ///
   /// @param made called on that loop
   public void createRegistry(Loop owner, Consumer<LogRegistry> made) {
-    PagePool pool = new PagePool(owner, disk, settings.cache());
-    JournalWriter writer = journal.writer(owner, pool);
+
     long seed = randomness.nextLong();
     owner.post(
         () -> {
           LogRegistry registry =
-              new LogRegistry(
-                  new Inbox(), owner, disk, writer, pool, new Jitter(seed), meter, settings);
+              new LogRegistry(new Inbox(), owner, disk, journal, new Jitter(seed), meter, settings);
           loop.post(() -> keep(registry));
           made.accept(registry);
         });
@@ -329,6 +327,7 @@ public final class LogDirectory {
     checkpointing = true;
     periodicCheckpoint = periodic;
     checkpointBeganNanos = loop.nanos();
+    afterCheckpoint.add(journal.checkpointBegins());
     List<Runnable> waiting = List.copyOf(afterCheckpoint);
     afterCheckpoint.clear();
     int[] left = {registries.size()};
@@ -411,6 +410,22 @@ public final class LogDirectory {
     public <T> void withSummaries(
         BiConsumer<SummaryStore, Outcome<T>> operation, Loop owner, Outcome<T> outcome) {
       loop.post(() -> operation.accept(table.summaries(), on(owner, outcome)));
+    }
+
+    @Override
+    public void sort(LogId log, Loop owner, Outcome<LogId> outcome) {
+      Outcome<LogId> there = on(owner, outcome);
+      loop.post(
+          () ->
+              unopened.sort(
+                  log,
+                  isSorted -> {
+                    if (isSorted) {
+                      there.done(log);
+                    } else {
+                      there.failed(new ResourceExhaustion.DiskFull(log.folderName()));
+                    }
+                  }));
     }
 
     @Override

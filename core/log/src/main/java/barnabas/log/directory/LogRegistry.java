@@ -8,14 +8,13 @@ import barnabas.log.LogListener;
 import barnabas.log.LogSettings;
 import barnabas.log.LogStorage;
 import barnabas.log.PartitionLog;
-import barnabas.log.cache.PagePool;
 import barnabas.log.cache.WriteCache;
 import barnabas.log.compaction.LogCompaction;
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogSummary;
 import barnabas.log.file.LogTasks;
-import barnabas.log.journal.JournalWriter;
+import barnabas.log.journal.Journal;
 import barnabas.log.readiness.Need;
 import barnabas.log.recovery.LogCreation;
 import barnabas.log.recovery.RecoveredLog;
@@ -73,8 +72,7 @@ public final class LogRegistry {
       RegistryListener directory,
       Loop loop,
       Disk disk,
-      JournalWriter journal,
-      PagePool pool,
+      Journal journal,
       Randomness randomness,
       Meter meter,
       LogDirectorySettings settings) {
@@ -88,12 +86,13 @@ public final class LogRegistry {
     this.loader = new LogLoader(this, directory, creations, meter.counter("log_loads"));
     this.unloader = new LogUnloader(loop, settings.unload(), log -> () -> compactionDueMs(log));
     this.dueLogs = new DueLogs(this, settings.retentionIntervalMs());
+    var cache = new WriteCache(loop, disk, settings.cache(), meter, this::failed);
     this.environment =
         new LogEnvironment(
             loop,
             disk,
-            journal,
-            new WriteCache(loop, disk, settings.cache(), pool, meter, this::failed),
+            journal.writer(loop, cache),
+            cache,
             randomness,
             settings.filesMax(),
             settings.retentionDelayMs(),
@@ -192,6 +191,7 @@ public final class LogRegistry {
     loop().requireCurrent();
     PartitionLog open = logs.get(log);
     LogCompaction compaction = compactions.find(log);
+    environment.journal().erase(loop().wallMs());
     boolean small = open != null && open.residency().isSmall();
     if (open != null) {
       remove(open);
@@ -246,17 +246,20 @@ public final class LogRegistry {
             outcome::failed);
     Runnable rename = () -> run(log, folder -> folder.setAside(log.folderName()), renamed);
     Outcome<RecoveredLog> inFolder = Outcome.of(_ -> rename.run(), outcome::failed);
-    directory.take(
-        log,
-        loop(),
-        summary -> {
-          if (summary.small()) {
-            loader.createFolder(log, summary, inFolder);
-          } else {
-            rename.run();
-          }
-        },
-        inFolder);
+    Runnable take =
+        () ->
+            directory.take(
+                log,
+                loop(),
+                summary -> {
+                  if (summary.small()) {
+                    loader.createFolder(log, summary, inFolder);
+                  } else {
+                    rename.run();
+                  }
+                },
+                inFolder);
+    directory.sort(log, loop(), Outcome.of(_ -> take.run(), outcome::failed));
   }
 
   /// Transfers an open log to the registry of its new directory, and deletes the old folder.

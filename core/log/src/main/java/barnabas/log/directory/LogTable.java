@@ -28,8 +28,7 @@ final class LogTable {
   private final SummaryStore summaries;
   private final StaleCheckpointGuard vacancies;
 
-  /// The recovered logs that no registry has taken yet.
-  private final Map<LogId, RecoveredLog> recovered;
+  private final UnopenedLogs unopened;
 
   private final TreeMap<LogId, Checkpoint.Entry> checkpoint = new TreeMap<>();
   private boolean changed;
@@ -40,12 +39,13 @@ final class LogTable {
       Loop loop,
       Disk disk,
       DirectoryRecovery.Recovered from,
+      UnopenedLogs unopened,
       SummaryStore summaries,
       Consumer<Runnable> checkpointing) {
     this.loop = loop;
     this.disk = disk;
     this.summaries = summaries;
-    this.recovered = new TreeMap<>(from.logs());
+    this.unopened = unopened;
     this.vacancies =
         new StaleCheckpointGuard(
             from.checkpointed(),
@@ -62,15 +62,18 @@ final class LogTable {
 
   /// See [RegistryListener#take].
   void take(LogId log, Consumer<LogSummary> unloaded, Outcome<RecoveredLog> outcome) {
-    RecoveredLog taken = recovered.remove(log);
-    LogSummary summary = summaries.unloaded(log);
-    if (taken != null) {
-      outcome.done(taken);
-    } else if (summary != null) {
-      unloaded.accept(summary);
-    } else {
-      outcome.failed(new IOException("there is no log " + log));
-    }
+    unopened.take(
+        log,
+        taken -> {
+          LogSummary summary = summaries.unloaded(log);
+          if (taken != null) {
+            outcome.done(taken);
+          } else if (summary != null) {
+            unloaded.accept(summary);
+          } else {
+            outcome.failed(new IOException("there is no log " + log));
+          }
+        });
   }
 
   /// See [RegistryListener#vacate].
@@ -106,9 +109,12 @@ final class LogTable {
   }
 
   void forget(LogId log, Outcome<LogId> outcome) {
-    recovered.remove(log);
-    changed |= checkpoint.remove(log) != null;
-    summaries.release(log, outcome);
+    unopened.take(
+        log,
+        _ -> {
+          changed |= checkpoint.remove(log) != null;
+          summaries.release(log, outcome);
+        });
   }
 
   /// Adopts the entries that a registry has captured for a checkpoint.

@@ -46,4 +46,7 @@ interface RegistryListener {
 
   /// Takes the directory offline.
   void failed(IOException cause);
+
+  /// Sorts a log that no registry has taken, so that its folder has all its records.
+  void sort(LogId log, Loop owner, Outcome<LogId> outcome);
 }

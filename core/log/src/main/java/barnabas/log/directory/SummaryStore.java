@@ -43,7 +43,7 @@ final class SummaryStore {
 
   private final Loop loop;
   private final Disk disk;
-  private final Consumer<Runnable> allowSummaries;
+
   private final Consumer<IOException> failed;
   private final LargeMap<LogId, Place> places = new LargeMap<>();
 
@@ -60,23 +60,17 @@ final class SummaryStore {
   /// No earlier slot is free.
   private int firstFree;
 
-  private boolean allowed;
   private boolean busy;
   private boolean stopped;
   private @Nullable IOException failure;
   private final List<Runnable> whenIdle = new ArrayList<>();
 
-  /// @param allowSummaries raises the directory's version, and then runs the given task
   /// @param failed takes the directory offline
-  SummaryStore(
-      Loop loop,
-      Disk disk,
-      List<@Nullable Slot> recovered,
-      Consumer<Runnable> allowSummaries,
-      Consumer<IOException> failed) {
+  SummaryStore(Loop loop, Disk disk, List<@Nullable Slot> recovered, Consumer<IOException> failed) {
+
     this.loop = loop;
     this.disk = disk;
-    this.allowSummaries = allowSummaries;
+
     this.failed = failed;
     this.byNumber = new ArrayList<>(Collections.nCopies(recovered.size(), null));
     for (int number = 0; number < recovered.size(); number++) {
@@ -257,11 +251,7 @@ final class SummaryStore {
   /// all that the files show is synced, unless the directory has failed.
   void stop(Runnable task) {
     stopped = true;
-    if (allowed) {
-      whenIdle(task);
-    } else {
-      task.run();
-    }
+    whenIdle(task);
   }
 
   /// Fails all operations, because the directory is offline.
@@ -290,14 +280,8 @@ final class SummaryStore {
       List<Runnable> tasks = List.copyOf(whenIdle);
       whenIdle.clear();
       tasks.forEach(Runnable::run);
-    } else if (allowed) {
-      runBatch();
     } else {
-      allowSummaries.accept(
-          () -> {
-            allowed = true;
-            next();
-          });
+      runBatch();
     }
   }
 

@@ -33,6 +33,21 @@ public record FileChunk(String path, int position, ByteBuffer bytes, long change
     }
   }
 
+  /// The same for a segment, whose bytes may be in the journal.
+  public static FileChunk readSegment(Folder folder, LogId log, long base, int from, int to)
+      throws IOException {
+    String path = LogFiles.segment(log, base);
+    if (!folder.exists(path)) {
+      return new FileChunk(path, from, ByteBuffer.allocate(0));
+    }
+    try (SegmentFile segment = SegmentFile.open(folder, log, base)) {
+      ByteBuffer bytes =
+          ByteBuffer.allocate(Math.clamp((long) segment.size() - from, 0, to - from));
+      segment.read(from, bytes);
+      return new FileChunk(path, from, bytes.flip(), segment.times().changedMs());
+    }
+  }
+
   /// Writes each piece as the end of its file, and syncs the files but not their folder. A file
   /// that ends before its piece is left unchanged.
   ///

@@ -12,11 +12,14 @@ public final class Lanes {
   /// Allocating and returning the write cache's memory.
   public static final int MEMORY = -4;
 
-  /// All changes of the file `reserve`.
+  /// All changes of the file `reserve`, and the deletion of the journal's files.
   public static final int RESERVE = -5;
 
   /// The files `summaries` and `small-logs`.
   public static final int SUMMARIES = -6;
+
+  /// Preparing the journal's next files.
+  public static final int JOURNAL_FILES = -7;
 
   /// Overlapping journal writes use the lanes after it.
   public static final int JOURNAL = Integer.MIN_VALUE;

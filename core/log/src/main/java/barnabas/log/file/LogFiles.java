@@ -5,6 +5,7 @@ public final class LogFiles {
 
   private static final String SEGMENT_SUFFIX = ".log";
   private static final String BLOCKS_SUFFIX = ".blocks";
+  private static final String EXTENTS_SUFFIX = ".extents";
   private static final String PRODUCERS_SUFFIX = ".producers";
   private static final String ABORTED_SUFFIX = ".aborted";
   private static final String SWAP_SUFFIX = ".swap";
@@ -19,7 +20,7 @@ public final class LogFiles {
   /// The suffix of a deleted log's folder.
   public static final String DELETED_SUFFIX = ".deleted";
 
-  /// The file in a log directory that holds disk space for the write cache.
+  /// The file in a log directory that holds disk space for records that are not sorted.
   public static final String RESERVE = "reserve";
 
   private LogFiles() {}
@@ -38,6 +39,14 @@ public final class LogFiles {
 
   public static String blocksName(long baseOffset) {
     return digits(baseOffset) + BLOCKS_SUFFIX;
+  }
+
+  public static String extents(LogId log, long baseOffset) {
+    return log.folderName() + "/" + extentsName(baseOffset);
+  }
+
+  public static String extentsName(long baseOffset) {
+    return digits(baseOffset) + EXTENTS_SUFFIX;
   }
 
   public static String producers(LogId log, long offset) {
@@ -85,12 +94,17 @@ public final class LogFiles {
     return number(name, BLOCKS_SUFFIX);
   }
 
+  /// The base offset in an extent index's name, or -1 for any other name.
+  public static long extentsBase(String name) {
+    return number(name, EXTENTS_SUFFIX);
+  }
+
   /// The offset in a producer snapshot's name, or -1 for any other name.
   public static long producersOffset(String name) {
     return number(name, PRODUCERS_SUFFIX);
   }
 
-  private static long number(String name, String suffix) {
+  static long number(String name, String suffix) {
     if (name.length() != DIGITS + suffix.length() || !name.endsWith(suffix)) {
       return -1;
     }
@@ -105,7 +119,7 @@ public final class LogFiles {
     return value;
   }
 
-  private static String digits(long offset) {
+  static String digits(long offset) {
     String digits = Long.toString(offset);
     return "0".repeat(DIGITS - digits.length()) + digits;
   }

@@ -192,12 +192,13 @@ public final class LogTasks {
     }
   }
 
-  /// Deletes segments with their block files.
+  /// Deletes segments with their indexes.
   public static boolean deleteSegments(Folder folder, LogId log, List<Long> bases)
       throws IOException {
     for (long base : bases) {
       deleteIfThere(folder, LogFiles.segment(log, base));
       deleteIfThere(folder, LogFiles.blocks(log, base));
+      deleteIfThere(folder, LogFiles.extents(log, base));
     }
     return true;
   }

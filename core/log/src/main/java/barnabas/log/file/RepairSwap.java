@@ -64,6 +64,7 @@ public record RepairSwap(LogId log, boolean rebuilds) {
     if (rebuilds && !hasCurrentEpochs(folder)) {
       LogTasks.deleteIfThere(folder, path(LogFiles.EPOCHS));
     }
+    deleteExtents(folder);
     for (String name : folder.list(log.folderName())) {
       if (name.endsWith(SUFFIX)) {
         folder.rename(path(name), path(name.substring(0, name.length() - SUFFIX.length())));
@@ -73,6 +74,20 @@ public record RepairSwap(LogId log, boolean rebuilds) {
     }
     folder.sync(log.folderName());
     LogTasks.deleteIfThere(folder, path(rebuilds ? REBUILDING_MARK : MARK));
+    folder.sync(log.folderName());
+  }
+
+  /// The extents of the old segments must not outlast the names that identify those segments.
+  private void deleteExtents(Folder folder) throws IOException {
+    for (String name : folder.list(log.folderName())) {
+      long base =
+          name.endsWith(SUFFIX)
+              ? LogFiles.segmentBase(name.substring(0, name.length() - SUFFIX.length()))
+              : -1;
+      if (base >= 0) {
+        LogTasks.deleteIfThere(folder, LogFiles.extents(log, base));
+      }
+    }
     folder.sync(log.folderName());
   }
 

@@ -1,7 +1,6 @@
 package barnabas.log.file;
 
 import barnabas.record.BatchHeader;
-import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -30,15 +29,11 @@ public record SegmentEpochs(Folder folder, LogId log, EpochHistory history, long
     if (!folder.exists(path)) {
       return EpochHistory.NONE;
     }
-    DiskFile file = folder.open(path);
-    try {
-      int size = (int) Math.min(file.size(), Integer.MAX_VALUE);
-      @Nullable BatchHeader first = new FileWindow(file, size).batchAt(0);
+    try (SegmentFile file = SegmentFile.open(folder, log, base)) {
+      @Nullable BatchHeader first = new FileWindow(file, file.size()).batchAt(0);
       return first != null && first.baseOffset() == base
           ? first.partitionLeaderEpoch()
           : EpochHistory.NONE;
-    } finally {
-      file.close();
     }
   }
 }

@@ -2,7 +2,7 @@ package barnabas.log.file;
 
 import barnabas.record.BatchHeader;
 import barnabas.record.ByteInput;
-import barnabas.world.DiskFile;
+import barnabas.world.ReadableFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class SegmentScan {
 
   /// @param blocks the blocks that are already known; the scan starts after them
   public SegmentScan(
-      DiskFile file, long segmentBase, int size, BlockBuilder blocks, SegmentEpochs epochs) {
+      ReadableFile file, long segmentBase, int size, BlockBuilder blocks, SegmentEpochs epochs) {
     this.segmentBase = segmentBase;
     this.size = size;
     this.window = new FileWindow(file, size);

@@ -1,8 +1,8 @@
 package barnabas.log.file;
 
 import barnabas.record.RecordBatch;
-import barnabas.world.DiskFile;
 import barnabas.world.Folder;
+import barnabas.world.ReadableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -17,23 +17,28 @@ public record SegmentTimes(long firstMs, long maxTimestamp, long changedMs, bool
   /// The times of a segment without records.
   public static final SegmentTimes NONE = new SegmentTimes(-1, -1, -1, false);
 
+  /// Asks the file system.
+  public interface FileTimes {
+    Folder.Times get() throws IOException;
+  }
+
   /// The times of a segment's file. Runs in a disk task.
   ///
   /// @param maxTimestamp the largest timestamp of its records, below 0 if they have none
-  public static SegmentTimes read(Folder folder, String path, DiskFile file, long maxTimestamp)
+  public static SegmentTimes read(ReadableFile file, FileTimes fileTimes, long maxTimestamp)
       throws IOException {
     long firstMs = firstTimestamp(file);
     if (firstMs >= 0 && maxTimestamp >= 0) {
       return new SegmentTimes(firstMs, maxTimestamp, -1, false);
     }
-    Folder.Times times = folder.times(path);
+    Folder.Times times = fileTimes.get();
     return new SegmentTimes(
         firstMs >= 0 ? firstMs : times.madeMs(), maxTimestamp, times.changedMs(), false);
   }
 
   /// Negative if there is no timestamp or the header is unreadable; later batches may still be
   /// readable.
-  private static long firstTimestamp(DiskFile file) {
+  private static long firstTimestamp(ReadableFile file) {
     ByteBuffer header = ByteBuffer.allocate(RecordBatch.HEADER_BYTES);
     try {
       file.read(0, header);

@@ -1,17 +1,20 @@
 package barnabas.log.journal;
 
 import barnabas.log.file.LogId;
+import barnabas.wire.Reader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /// A journal entry without batches that records a log's durable end offset. Nothing waits for its
 /// completion.
 record DurableEnd(LogId log, long durableEnd) implements JournalEntry {
-  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
-  private static final Target NO_TARGET = Runnable::run;
-
   @Override
   public long baseOffset() {
+    return durableEnd;
+  }
+
+  @Override
+  public long endOffset() {
     return durableEnd;
   }
 
@@ -26,17 +29,12 @@ record DurableEnd(LogId log, long durableEnd) implements JournalEntry {
   }
 
   @Override
-  public Target target() {
-    return NO_TARGET;
-  }
-
-  @Override
   public ByteBuffer bytes() {
-    return NOTHING;
+    return Reader.NO_BYTES;
   }
 
   @Override
-  public void durable() {}
+  public void durable(int end, long address, boolean isWhole) {}
 
   @Override
   public void failed(IOException cause) {}

@@ -14,7 +14,7 @@ final class EndMarker {
   /// The end mark follows a group within this time: no append waits for it, and it adds few syncs.
   private static final long MARK_MS = 200;
 
-  private final JournalRing ring;
+  private final GroupWrites writes;
   private final Disk disk;
   private final Loop loop;
   private final BooleanSupplier hasEnded;
@@ -23,12 +23,12 @@ final class EndMarker {
 
   /// @param hasEnded whether the journal has failed, or is stopping
   EndMarker(
-      JournalRing ring,
+      GroupWrites writes,
       Disk disk,
       Loop loop,
       BooleanSupplier hasEnded,
       Consumer<IOException> failed) {
-    this.ring = ring;
+    this.writes = writes;
     this.disk = disk;
     this.loop = loop;
     this.hasEnded = hasEnded;
@@ -46,7 +46,7 @@ final class EndMarker {
     if (hasEnded.getAsBoolean()) {
       return;
     }
-    var mark = new EndMark(0, ring.nextGroup());
+    var mark = new EndMark(0, writes.nextGroup());
     disk.run(
         loop,
         Lanes.DIRECTORY,
@@ -57,7 +57,7 @@ final class EndMarker {
         Outcome.of(
             _ -> {
               due = false;
-              if (ring.nextGroup() > mark.position()) {
+              if (writes.nextGroup() > mark.position()) {
                 schedule();
               }
             },

@@ -1,94 +1,101 @@
 package barnabas.log.journal;
 
-import barnabas.log.cache.PagePool;
+import barnabas.log.cache.WriteCache;
 import barnabas.log.file.Lanes;
-import barnabas.world.Device;
 import barnabas.world.Disk;
+import barnabas.world.DiskFile;
+import barnabas.world.FileSlice;
 import barnabas.world.Loop;
 import barnabas.world.Meter;
 import barnabas.world.Outcome;
+import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The write-ahead journal of a log directory: makes small batches of many partitions durable with
-/// a single write. Owned by the directory's journal loop; other loops use a [JournalWriter].
+/// The journal of a log directory: makes the appends of many partitions durable with a single
+/// write. Owned by the directory's journal loop; other loops use a [JournalWriter].
 ///
-/// The journal is a ring file. The next *group* of batches accumulates during a write, so no timer
-/// is needed. Each batch reaches its segment file later, from the write cache. A *reclaim* frees
-/// space: the writers flush and sync the segment files, and the journal's start then advances. If
-/// the ring is full, appends wait for a reclaim. A failed write or sync is never retried: the
-/// journal fails permanently and takes its directory offline.
+/// The next *group* of appends accumulates during a write, so no timer is needed. The groups go to
+/// a [FileChain], and stay there until the [Sorter] has had them moved to their segments, or they
+/// are deleted. A failed write or sync is never retried: the journal fails permanently and takes
+/// its directory offline.
 public final class Journal {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 
   /// One more write in flight costs two thread wake-ups, which pays for each so much latency.
   private static final long OVERLAP_NANOS = 125_000;
 
-  /// Half of what a core compresses. On a faster device, compression would limit the rate.
-  private static final long COMPRESSED_BYTES_PER_SECOND_MAX = 300_000_000;
-
-  /// The largest group that the loop may write itself. Other threads write larger ones while the
-  /// loop continues.
-  private static final int SHORT_BYTES = 16 << 10;
-
   private final Disk disk;
   private final Loop loop;
   private final JournalSettings settings;
-  private final JournalRing ring;
+  private final DiskFile headFile;
+  private final GroupWrites writes;
+  private final FileChain files;
+  private final Sorter sorter;
+  private final JournalLoad load;
+  private final EndMarker endMarker;
   private final Meter.Counter groups;
   private final Meter.Counter bytes;
-  private final Meter.Timing writes;
+  private final Meter.Timing writeTimes;
   private final JournalQueue queue = new JournalQueue();
+  private final Inbox inbox = new Inbox();
   private final ArrayDeque<Runnable> answers = new ArrayDeque<>();
   private final List<Consumer<IOException>> failureListeners = new ArrayList<>();
-  private final JournalUpgrade upgrade;
-  private final JournalEraser eraser;
-  private final EndMarker endMarker;
-  private final JournalGrowth growth;
-  private @Nullable Reclaim reclaim;
   private @Nullable Stopping stopping;
   private @Nullable IOException failure;
   private boolean writeDue;
 
-  /// Whether a header write excludes group writes.
-  private boolean paused;
+  /// The file that was open at the last reclaim that a write has begun.
+  private long reclaimedFile;
 
-  /// Creates a journal that resumes at the position found by a [JournalReplay].
+  /// Creates a journal that resumes where a [JournalReplay] has ended.
   ///
   /// @param loop the directory's journal loop
-  public Journal(ReplayedRing place, Disk disk, Loop loop, JournalSettings settings, Meter meter) {
+  public Journal(
+      ReplayedJournal from, Disk disk, Loop loop, JournalSettings settings, Meter meter) {
     this.disk = disk;
     this.loop = loop;
     this.settings = settings;
-    this.ring = new JournalRing(place.file(), place.head());
-    this.upgrade = new JournalUpgrade(ring, disk, loop);
-    var inbox = new Inbox();
-    this.eraser = new JournalEraser(ring, disk, loop, settings.eraseDelayMs(), inbox);
-    this.growth = new JournalGrowth(ring, disk, loop, settings, inbox::hasEnded, this::useGrown);
+    this.headFile = from.file();
+    this.writes = new GroupWrites(from.head());
+    this.files = new FileChain(from, disk, loop, settings, inbox);
+    this.sorter = new Sorter(from, files, writes, disk, loop, settings, inbox);
+    this.load = new JournalLoad(settings.busyShare(), loop.nanos());
     this.endMarker =
         new EndMarker(
-            ring,
+            writes,
             disk,
             loop,
-            inbox::hasEnded,
+            () -> failure != null || stopping != null,
             cause -> fail("cannot write the journal's end mark", cause));
     this.groups = meter.counter("journal_groups", "directory", disk.path());
     this.bytes = meter.counter("journal_bytes", "directory", disk.path());
-    this.writes = meter.timing("journal_write_seconds", "directory", disk.path());
-    loop.post(eraser::schedule);
+    this.writeTimes = meter.timing("journal_write_seconds", "directory", disk.path());
+    loop.post(files::prepare);
   }
 
   /// Creates a writer for a partition loop, which then owns it. Callable on any loop.
-  public JournalWriter writer(Loop partitionLoop, PagePool pool) {
-    JournalWriter writer = new JournalWriter(new Inbox(), settings, partitionLoop, pool);
-    loop.post(() -> queue.open(writer));
+  public JournalWriter writer(Loop partitionLoop, WriteCache cache) {
+    JournalWriter writer = new JournalWriter(inbox, settings, partitionLoop, cache);
+    loop.post(
+        () -> {
+          queue.open(writer);
+          sorter.add(writer);
+        });
     return writer;
+  }
+
+  /// Adds logs that belong to no writer. They are asked before the writers that are added later.
+  public void add(Reclaim.User user) {
+    loop.requireCurrent();
+    sorter.add(user);
   }
 
   /// Calls `listener` on `owner` if the journal fails, once. Callable on any loop.
@@ -103,8 +110,8 @@ public final class Journal {
         });
   }
 
-  /// Writes what is queued, has every file synced and marks the ring as clean, so that the next
-  /// start replays nothing. Nothing may be appended from then on. Callable on any loop.
+  /// Writes what is queued, has every segment synced and marks the journal as clean, so that the
+  /// next start replays nothing. Nothing may be appended from then on. Callable on any loop.
   public void stop(Loop owner, Outcome<Journal> outcome) {
     loop.post(
         () -> {
@@ -113,43 +120,25 @@ public final class Journal {
             stopped(failure);
           }
           write();
-          stopIfIdle();
+          stopIfDrained();
         });
   }
 
-  /// Raises the version in the journal's header, so that the directory may hold unloaded and small
-  /// logs. A reclaim writes the new header, so this call starts a reclaim if one is needed.
-  ///
-  /// @param done runs once the stored header has that version. It does not run if the journal fails
-  ///   first
-  public void allowSummaries(Runnable done) {
-    loop.requireCurrent();
-    upgrade.requestSummaries(done);
-    continueUpgrade();
-  }
-
-  /// Allows overlapping writes and compressed frames, once the device needs them. Release 0.3
-  /// cannot open the directory afterwards. Callable on any loop.
-  public void allowGroupVersion2() {
+  /// Lets the backlog grow, and outlast a stop, since the cluster can no longer be rolled back to a
+  /// release that could not read it. Callable on any loop.
+  public void finalized() {
     loop.post(
         () -> {
-          upgrade.allowGroupVersion2();
-          requestGroupVersion2IfNeeded();
-          continueUpgrade();
+          sorter.finalized();
+          files.prepare();
         });
   }
 
-  private void requestGroupVersion2IfNeeded() {
-    if ((wantsCompression() || writesWanted() > 1) && disk.allowsOverlap()) {
-      upgrade.requestGroupVersion2(wantsCompression());
-    }
-  }
-
-  private void continueUpgrade() {
-    upgrade.complete();
-    if (upgrade.isDue() && !isWriting()) {
-      beginReclaim();
-    }
+  /// Notes the beginning of a checkpoint of the logs, and returns the task to run at its end. The
+  /// journal's start then moves up to here.
+  public Runnable checkpointBegins() {
+    long file = sorter.openFile();
+    return () -> sorter.checkpointed(file);
   }
 
   private void dueWrite() {
@@ -159,187 +148,90 @@ public final class Journal {
           () -> {
             writeDue = false;
             write();
+            stopIfDrained();
           });
     }
   }
 
-  /// Writes a group, unless the queue is empty, enough writes are in flight, or the ring is full.
+  /// Writes a group, unless the queue is empty, enough writes are in flight, or no file is ready.
   private void write() {
-    boolean overlaps = upgrade.allowsOverlap() && !needsPause() && writesWanted() > 1;
-    if (paused || failure != null || ring.writesInFlight() >= (overlaps ? writesWanted() : 1)) {
+    int wanted = writesWanted();
+    if (failure != null || writes.inFlight() >= wanted) {
       return;
     }
-    ring.beginGroup(disk.device());
-    if (!queue.gatherInto(ring)) {
+    while (inbox.isWaiting() && files.advance(writes.unwrittenGroup())) {}
+    writes.begin(files.position(), files.space());
+    if (!queue.gatherInto(writes)) {
+      reclaimIfFileEnded();
       return;
     }
-    JournalRing.Write write = ring.seal();
+    GroupWrites.Write write = writes.seal(files.position());
+    FileSlice place =
+        files.take(write.bytes, writes.batchBytes(), write.bytes > settings.shortGroupBytes());
     long startNanos = loop.nanos();
-    Disk.Task<JournalRing.Write> task =
+    Disk.Task<GroupWrites.Write> task =
         _ -> {
-          write.run();
+          place.file().write(place.position(), write.parts);
           return write;
         };
-    Outcome<JournalRing.Write> outcome =
+    Outcome<GroupWrites.Write> outcome =
         Outcome.of(
-            _ -> groupWritten(write, loop.nanos() - startNanos),
-            cause -> fail("journal write failed", cause));
-    if (overlaps) {
+            _ -> {
+              place.release();
+              groupWritten(write, loop.nanos() - startNanos);
+            },
+            cause -> {
+              place.release();
+              fail("journal write failed", cause);
+            });
+    if (wanted > 1) {
       disk.run(loop, Lanes.JOURNAL + 1 + write.slot, Disk.Priority.OVERLAPPING.of(task), outcome);
-    } else if (write.bytes <= SHORT_BYTES) {
+    } else if (write.bytes <= settings.shortGroupBytes()) {
       disk.runSoon(loop, Lanes.JOURNAL, task, outcome);
     } else {
       disk.run(loop, Lanes.JOURNAL, Disk.Priority.URGENT.of(task), outcome);
     }
   }
 
-  /// Enough writes in flight to cover bandwidth times latency. Unless the device is saturated, more
-  /// writes let an append begin without waiting for the previous group.
+  /// On a device with a long latency, more writes in flight let an append begin without waiting for
+  /// the previous group.
   private int writesWanted() {
-    Device device = disk.device();
-    long forBandwidth = 1 + 2 * device.bytesIn(device.latencyNanos()) / settings.groupBytesMax();
-    long forLatency = device.saturated() ? 1 : device.latencyNanos() / OVERLAP_NANOS;
-    return Math.clamp(Math.max(forBandwidth, forLatency), 1, JournalRing.WRITES_MAX);
+    return disk.allowsOverlap()
+        ? Math.clamp(disk.device().latencyNanos() / OVERLAP_NANOS, 1, GroupWrites.WRITES_MAX)
+        : 1;
   }
 
-  private boolean wantsCompression() {
-    Device device = disk.device();
-    return device.saturated() && device.bytesPerSecond() < COMPRESSED_BYTES_PER_SECOND_MAX;
-  }
-
-  private boolean isWriting() {
-    return paused || ring.writesInFlight() > 0;
-  }
-
-  private void groupWritten(JournalRing.Write write, long nanos) {
+  private void groupWritten(GroupWrites.Write write, long nanos) {
     write.written();
     groups.add(1);
     bytes.add(write.bytes);
-    writes.record(nanos);
-    requestGroupVersion2IfNeeded();
-    boolean compresses = wantsCompression() && upgrade.allowsCompression();
-    while (ring.advance()) {
-      queue.groupWritten(ring.nextGroup() - 1, compresses, answers);
+    writeTimes.record(nanos);
+    if (write.bytes > settings.shortGroupBytes()) {
+      load.transferred(nanos - disk.device().latencyNanos(), loop.nanos());
     }
-    if (upgrade.allowsOverlap()) {
-      useGrown();
+    while (writes.advance()) {
+      queue.groupWritten(writes.nextGroup() - 1, inbox.isBusy(), answers);
     }
     endMarker.schedule();
-    eraser.schedule();
-    reclaimIfHalfFull();
     write();
     for (Runnable answer = answers.poll(); answer != null; answer = answers.poll()) {
       answer.run();
     }
-    stopIfIdle();
+    reclaimIfFileEnded();
+    stopIfDrained();
   }
 
-  private void reclaimIfHalfFull() {
-    if (ring.liveBytes() >= ring.head().capacityBytes() / 2 || upgrade.isDue()) {
-      beginReclaim();
+  /// The writers must know of all durable frames first.
+  private void reclaimIfFileEnded() {
+    if (answers.isEmpty() && sorter.openFile() > reclaimedFile) {
+      reclaimedFile = sorter.openFile();
+      loop.post(sorter::reclaim);
     }
   }
 
-  /// Not while the ring's header is being replaced, since the next one builds on it.
-  private void beginReclaim() {
-    if (reclaim == null && failure == null && !paused) {
-      List<JournalWriter> writers = queue.writers();
-      reclaim = new Reclaim(ring.nextGroup(), ring.endPosition(), loop.nanos(), writers.size());
-      boolean renews = stopping == null;
-      for (JournalWriter writer : writers) {
-        writer.loop().post(() -> writer.syncTargets(renews));
-      }
-      if (writers.isEmpty()) {
-        moveStart(reclaim);
-      }
-    }
-  }
-
-  private void writerSynced() {
-    Reclaim current = reclaim;
-    if (current != null && failure == null && --current.writersLeft == 0) {
-      moveStart(current);
-    }
-  }
-
-  /// No group may follow the header of a clean stop.
-  private void endWrites() {
-    paused = true;
-  }
-
-  private void moveStart(Reclaim reached) {
-    boolean clean = stopping != null && !isWriting() && reached.endPosition == ring.endPosition();
-    if (clean) {
-      endWrites();
-    }
-    JournalHeader head = ring.head().withStart(reached.nextGroup, reached.endPosition, clean);
-    writeHead(
-        upgrade.applyTo(head),
-        () -> {
-          reclaim = null;
-          LOG.debug("{}: the journal's start moved to group {}", disk.path(), reached.nextGroup);
-          if (clean) {
-            stopped(null);
-          } else {
-            continueUpgrade();
-            useGrown();
-            if (!isWriting()) {
-              reclaimIfHalfFull();
-            }
-            // An upgrade or an erasure says nothing about the load.
-            if (ring.head().equals(head) && !eraser.isErasing()) {
-              growth.reclaimed(reached.beganNanos);
-            }
-            write();
-            stopIfIdle();
-          }
-        });
-  }
-
-  private void writeHead(JournalHeader head, Runnable then) {
-    disk.run(
-        loop,
-        Lanes.JOURNAL,
-        folder -> {
-          ring.writeHead(head);
-          return head;
-        },
-        Outcome.of(
-            written -> {
-              ring.headWritten(written);
-              then.run();
-            },
-            cause -> fail("cannot write the journal header", cause)));
-  }
-
-  /// Whether the larger capacity can be used once no write is in flight: the live data must not
-  /// wrap around the ring's end.
-  private boolean needsPause() {
-    return growth.filledBytes() > ring.head().capacityBytes()
-        && failure == null
-        && stopping == null
-        && reclaim == null
-        && ring.isContiguousFrom(ring.head().startPosition());
-  }
-
-  private void useGrown() {
-    if (isWriting() || !needsPause()) {
-      return;
-    }
-    paused = true;
-    writeHead(
-        ring.head().grown(growth.filledBytes()),
-        () -> {
-          paused = false;
-          reclaimIfHalfFull();
-          write();
-          stopIfIdle();
-        });
-  }
-
-  private void stopIfIdle() {
-    if (stopping != null && failure == null && queue.isEmpty() && !isWriting()) {
-      beginReclaim();
+  private void stopIfDrained() {
+    if (inbox.isDrained()) {
+      sorter.reclaim();
     }
   }
 
@@ -347,14 +239,12 @@ public final class Journal {
     Stopping done = stopping;
     if (done != null) {
       stopping = null;
-      ring.file().close();
-      if (cause == null) {
-        failure = new IOException("the journal was stopped");
-        queue.fail(failure);
-        done.owner.post(() -> done.outcome.done(this));
-      } else {
-        fail(done.owner, done.outcome, cause);
-      }
+      files.close();
+      headFile.close();
+      failure = cause == null ? new IOException("the journal was stopped") : cause;
+      queue.fail(failure);
+      done.owner.post(
+          cause == null ? () -> done.outcome.done(this) : () -> done.outcome.failed(cause));
     }
   }
 
@@ -364,6 +254,7 @@ public final class Journal {
     }
     LOG.error("{}: {}; taking the directory offline: {}", disk.path(), text, cause.getMessage());
     failure = cause;
+    files.close();
     queue.fail(cause);
     for (Consumer<IOException> listener : failureListeners) {
       listener.accept(cause);
@@ -371,33 +262,10 @@ public final class Journal {
     stopped(cause);
   }
 
-  private static <T> void fail(Loop owner, Outcome<T> outcome, IOException cause) {
-    owner.post(() -> outcome.failed(cause));
-  }
-
-  /// Delivers messages from journal writers and from the eraser to the journal's loop.
-  private final class Inbox implements JournalWriter.Receiver, JournalEraser.Owner {
+  /// Takes the messages of the writers, and answers the journal's own parts.
+  private final class Inbox implements JournalWriter.Receiver, FileChain.Owner, Sorter.Owner {
     @Override
-    public boolean hasEnded() {
-      return failure != null || stopping != null;
-    }
-
-    @Override
-    public boolean reclaimBefore(long position) {
-      if (ring.head().startPosition() < position) {
-        beginReclaim();
-        return false;
-      }
-      return !paused;
-    }
-
-    @Override
-    public void spaceFreed() {
-      write();
-    }
-
-    @Override
-    public void handOver(JournalWriter writer, List<FrameBuffer.Frame> frames) {
+    public void handOver(JournalWriter writer, List<Frame> frames) {
       loop.runOrPost(
           () -> {
             queue.add(writer, frames);
@@ -415,28 +283,70 @@ public final class Journal {
     }
 
     @Override
-    public void targetsSynced() {
-      loop.post(Journal.this::writerSynced);
+    public void erase(long writtenMs) {
+      loop.runOrPost(() -> sorter.deleted(writtenMs));
     }
 
     @Override
     public void abandoned(IOException cause) {
       loop.post(() -> fail("the directory failed", cause));
     }
-  }
 
-  /// A reclaim in progress: files are being synced so that the journal's start can advance.
-  private static final class Reclaim {
-    private final long nextGroup;
-    private final long endPosition;
-    private final long beganNanos;
-    private int writersLeft;
+    @Override
+    public boolean isFinalized() {
+      return sorter.isFinalized();
+    }
 
-    Reclaim(long nextGroup, long endPosition, long beganNanos, int writersLeft) {
-      this.beganNanos = beganNanos;
-      this.nextGroup = nextGroup;
-      this.endPosition = endPosition;
-      this.writersLeft = writersLeft;
+    @Override
+    public boolean spendReserve(
+        IntFunction<Disk.Task<Boolean>> creation, Outcome<Boolean> created) {
+      if (!isWaiting() || !(queue.waiting() instanceof JournalWriter writer)) {
+        return false;
+      }
+      int size = Math.min(settings.groupBytesMax(), queue.groupBytes(writer, Integer.MAX_VALUE));
+      Disk.Task<Boolean> task = creation.apply(size);
+      Outcome<Boolean> here =
+          Outcome.of(
+              done -> loop.post(() -> created.done(done)),
+              cause -> loop.post(() -> created.failed(cause)));
+      writer.loop().post(() -> writer.spendReserve(size, task, here));
+      return true;
+    }
+
+    @Override
+    public boolean isWaiting() {
+      return queue.waiting() instanceof JournalWriter writer
+          && queue.groupBytes(writer, 1) > files.space();
+    }
+
+    @Override
+    public void fileAdded() {
+      write();
+    }
+
+    @Override
+    public boolean isBusy() {
+      return load.isBusy(loop.nanos());
+    }
+
+    @Override
+    public boolean isDrained() {
+      return stopping != null && queue.isEmpty() && writes.inFlight() == 0;
+    }
+
+    @Override
+    public boolean hasFailed() {
+      return failure != null;
+    }
+
+    @Override
+    public void stopped(boolean isClean) {
+      Journal.this.stopped(isClean ? null : new ResourceExhaustion.DiskFull(disk.path()));
+    }
+
+    @Override
+    public void failed(IOException cause) {
+      fail("cannot change the journal's files", cause);
     }
   }
 

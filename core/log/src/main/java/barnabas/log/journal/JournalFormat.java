@@ -1,13 +1,12 @@
 package barnabas.log.journal;
 
+import barnabas.log.file.FrameHeader;
 import barnabas.log.file.LogId;
-import barnabas.record.Compression;
-import barnabas.record.Lz4Block;
-import barnabas.record.UnusableCodecException;
 import barnabas.wire.MalformedMessageException;
 import barnabas.wire.Reader;
 import barnabas.wire.Uuid;
 import barnabas.wire.Writer;
+import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.UnknownFormatException;
 import java.io.IOException;
@@ -16,20 +15,19 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// The encoding of the journal's ring file (see `docs/format/journal.md`). Numbers are big-endian.
+/// The encoding of the journal (see `docs/format/journal.md`). Numbers are big-endian.
 ///
-/// A *group* is one write, with a *frame* for each batch. Its header holds its run id, group number
-/// and stream position, and frame checksums are masked with the first two. Stale data from an
-/// earlier lap or run, and misdirected writes, are therefore never accepted as valid.
+/// A *group* is one write, with a *frame* for each append. Its header holds its run id, group
+/// number and address, and frame checksums are masked with the first two. Stale data in a file that
+/// is used again, and misdirected writes, are therefore never accepted as valid.
 public final class JournalFormat {
-  /// The ring file's name in the log directory.
+  /// The file with the journal's header. Earlier releases look for it under this name.
   public static final String FILE = "journal.ring";
 
   /// The [barnabas.world.EndMark] with the number of the next group.
   static final String END_FILE = "journal.end";
 
   static final int GROUP_HEAD_BYTES = 64;
-  static final int FRAME_HEAD_BYTES = 64;
 
   /// The size of the two copies of the journal's header, which take one sector each.
   public static final int HEADS_BYTES = 2 * Folder.SECTOR_BYTES;
@@ -39,26 +37,32 @@ public final class JournalFormat {
   /// The header version written by release 0.1.
   static final int FIRST_VERSION = 1;
 
-  /// The current header version. 2 added the group version and tagged fields; since 3 the directory
-  /// may hold transactions; since 4 it may belong to a cluster.
-  static final int VERSION = 4;
+  /// The header version of a journal of many files.
+  static final int VERSION = 6;
 
-  /// The header version of a directory that may hold unloaded and small logs. It is set only in a
-  /// finalized cluster, before the first summary is stored.
-  static final int SUMMARIES_VERSION = 5;
+  static final int GROUP_VERSION = 3;
 
-  /// The version of groups and their frames on a local disk.
-  static final int GROUP_VERSION = 1;
+  private static final int CLEAN = 1;
+  private static final int FINALIZED = 2;
 
-  /// The group version that allows overlapping writes of groups, and compressed frames. It is set
-  /// only once the device needs either, and only after the cluster's upgrade is finalized.
-  static final int OVERLAP_GROUP_VERSION = 2;
+  /// The log of a frame that only fills a gap in its group.
+  static final LogId NO_LOG = new LogId(new Uuid(0, 0), 0);
 
   private static final int HEAD_MAGIC = 0x424A_4844;
   private static final int GROUP_MAGIC = 0x424A_4752;
   private static final int TAGS_POSITION = 72;
 
+  /// Shared and never changed: direct memory is freed only by a collection.
+  private static final ByteBuffer ZEROS = Folder.alignedBuffer(512 << 10);
+
   private JournalFormat() {}
+
+  /// Writes zeros into whole sectors of a file. For use inside a disk task.
+  static void zeroFill(DiskFile file, long from, long to) throws IOException {
+    for (long at = from; at < to; at += ZEROS.capacity()) {
+      file.write(at, ZEROS.slice(0, (int) Math.min(ZEROS.capacity(), to - at)));
+    }
+  }
 
   /// Rounds up to whole sectors.
   static long roundUpToSectors(long bytes) {
@@ -67,7 +71,12 @@ public final class JournalFormat {
 
   /// The bytes of a frame with its head and padding.
   static int frameBytes(int length) {
-    return FRAME_HEAD_BYTES + ((length + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT);
+    return FrameHeader.BYTES + ((length + FRAME_ALIGNMENT - 1) & -FRAME_ALIGNMENT);
+  }
+
+  /// The size of a group with so many bytes of frames.
+  static long groupBytes(long framesBytes) {
+    return roundUpToSectors(GROUP_HEAD_BYTES + framesBytes);
   }
 
   /// Encodes the journal's header into `sector`, a buffer of one sector.
@@ -78,7 +87,7 @@ public final class JournalFormat {
     }
     sector.putInt(0, HEAD_MAGIC);
     sector.putInt(8, head.version());
-    sector.putInt(12, head.clean() ? 1 : 0);
+    sector.putInt(12, (head.clean() ? CLEAN : 0) | (head.finalized() ? FINALIZED : 0));
     sector.putLong(16, head.generation());
     sector.putLong(24, head.runId());
     sector.putLong(32, head.capacityBytes());
@@ -92,7 +101,7 @@ public final class JournalFormat {
       tags.unknownTags(head.tags());
       sector.put(TAGS_POSITION, tags.toBuffer(), 0, tags.size());
     }
-    sector.putInt(4, crc(new CRC32C(), sector, 8, Folder.SECTOR_BYTES - 8));
+    sector.putInt(4, FrameHeader.checksum(new CRC32C(), sector, 8, Folder.SECTOR_BYTES - 8));
   }
 
   /// Reads the header at `offset`; null if it is corrupt.
@@ -102,15 +111,16 @@ public final class JournalFormat {
     ByteBuffer sector = buffer.slice(offset, Folder.SECTOR_BYTES);
     boolean valid =
         sector.getInt(0) == HEAD_MAGIC
-            && sector.getInt(4) == crc(new CRC32C(), sector, 8, Folder.SECTOR_BYTES - 8);
+            && sector.getInt(4)
+                == FrameHeader.checksum(new CRC32C(), sector, 8, Folder.SECTOR_BYTES - 8);
     if (!valid) {
       return null;
     }
     int version = sector.getInt(8);
-    UnknownFormatException.check(FILE, version, FIRST_VERSION, SUMMARIES_VERSION);
-    int groupVersion = version == FIRST_VERSION ? GROUP_VERSION : sector.getInt(68);
+    UnknownFormatException.check(FILE, version, FIRST_VERSION, VERSION);
+    int groupVersion = version == FIRST_VERSION ? RingFormat.GROUP_VERSION : sector.getInt(68);
     UnknownFormatException.check(
-        FILE + ": a group", groupVersion, GROUP_VERSION, OVERLAP_GROUP_VERSION);
+        FILE + ": a group", groupVersion, RingFormat.GROUP_VERSION, GROUP_VERSION);
     try {
       JournalHeader head = fields(sector, version, groupVersion);
       return head.isPossible() ? head : null;
@@ -130,7 +140,8 @@ public final class JournalFormat {
         sector.getLong(48),
         sector.getLong(56),
         sector.getInt(64),
-        sector.getInt(12) == 1,
+        (sector.getInt(12) & CLEAN) != 0,
+        (sector.getInt(12) & FINALIZED) != 0,
         version == FIRST_VERSION
             ? List.of()
             : new Reader(sector.slice(TAGS_POSITION, Folder.SECTOR_BYTES - TAGS_POSITION))
@@ -147,14 +158,15 @@ public final class JournalFormat {
     buffer.putLong(40, head.overlapped);
     buffer.putLong(48, 0);
     buffer.putLong(56, 0);
-    buffer.putInt(4, crc(crc, buffer, 8, GROUP_HEAD_BYTES - 8));
+    buffer.putInt(4, FrameHeader.checksum(crc, buffer, 8, GROUP_HEAD_BYTES - 8));
   }
 
   /// Reads the group header at `offset`; null if there is no intact one.
   static @Nullable GroupHeader groupHead(CRC32C crc, ByteBuffer buffer, int offset) {
     boolean valid =
         buffer.getInt(offset) == GROUP_MAGIC
-            && buffer.getInt(offset + 4) == crc(crc, buffer, offset + 8, GROUP_HEAD_BYTES - 8);
+            && buffer.getInt(offset + 4)
+                == FrameHeader.checksum(crc, buffer, offset + 8, GROUP_HEAD_BYTES - 8);
     if (!valid) {
       return null;
     }
@@ -167,82 +179,22 @@ public final class JournalFormat {
         buffer.getLong(offset + 40));
   }
 
-  /// Writes the header of an entry's frame, with a checksum that is not masked yet.
-  ///
-  /// @param stored the entry's bytes, or a smaller LZ4 block of them
-  static void putFrameHead(CRC32C crc, ByteBuffer header, JournalEntry entry, ByteBuffer stored) {
-    int length = entry.bytes().remaining();
-    crc.reset();
-    crc.update(stored.duplicate());
-    header.putInt(4, (int) crc.getValue());
-    header.putLong(8, entry.log().topicId().high());
-    header.putLong(16, entry.log().topicId().low());
-    header.putLong(24, entry.baseOffset());
-    header.putLong(32, entry.segmentBaseOffset());
-    header.putInt(40, stored.remaining() < length ? stored.remaining() : 0);
-    header.putInt(44, entry.position());
-    header.putLong(48, entry.durableEnd());
-    header.putInt(56, entry.log().partition());
-    header.putInt(60, length);
-    header.putInt(0, crc(crc, header, 4, FRAME_HEAD_BYTES - 4));
-  }
-
-  /// Appends a frame of so many bytes that belongs to no log: its topic id is 0.
+  /// Appends a frame of so many bytes that belongs to no log.
   static void putPadding(CRC32C crc, ByteBuffer buffer, int bytes, int mask) {
     int offset = buffer.position();
     for (int i = 0; i < bytes; i += Long.BYTES) {
       buffer.putLong(0);
     }
-    int length = bytes - FRAME_HEAD_BYTES;
-    buffer.putInt(offset + 4, crc(crc, buffer, offset + FRAME_HEAD_BYTES, length));
-    buffer.putInt(offset + 60, length);
-    buffer.putInt(offset, crc(crc, buffer, offset + 4, FRAME_HEAD_BYTES - 4) ^ mask);
+    int length = bytes - FrameHeader.BYTES;
+    int checksum = FrameHeader.checksum(crc, buffer, offset + FrameHeader.BYTES, length);
+    new FrameHeader(checksum, NO_LOG, 0, 0, 0, 0, 0, 0, length).write(crc, buffer, offset);
+    buffer.putInt(offset, buffer.getInt(offset) ^ mask);
   }
 
-  /// Reads the frame head at `offset`; null if it is damaged.
-  static @Nullable JournalFrame frame(CRC32C crc, ByteBuffer buffer, int offset, GroupHeader head) {
-    int expected =
-        crc(crc, buffer, offset + 4, FRAME_HEAD_BYTES - 4) ^ mask(head.runId, head.group);
-    if (buffer.getInt(offset) != expected) {
-      return null;
-    }
-    Uuid topicId = new Uuid(buffer.getLong(offset + 8), buffer.getLong(offset + 16));
-    return new JournalFrame(
-        head.group,
-        new LogId(topicId, buffer.getInt(offset + 56)),
-        buffer.getLong(offset + 24),
-        buffer.getLong(offset + 32),
-        buffer.getInt(offset + 44),
-        buffer.getInt(offset + 60),
-        buffer.getInt(offset + 40),
-        buffer.getLong(offset + 48));
-  }
-
-  /// The batches of the frame at `offset`; null if they are damaged.
-  static @Nullable ByteBuffer batches(CRC32C crc, ByteBuffer buffer, int offset, JournalFrame frame)
-      throws IOException {
-    if (!payloadIsValid(crc, buffer, offset, frame.storedLength())) {
-      return null;
-    }
-    ByteBuffer stored = buffer.slice(offset + FRAME_HEAD_BYTES, frame.storedLength());
-    if (!frame.isCompressed()) {
-      return stored;
-    }
-    loadCodec();
-    return Lz4Block.decompress(stored, frame.length());
-  }
-
-  private static boolean payloadIsValid(CRC32C crc, ByteBuffer buffer, int offset, int length) {
-    return buffer.getInt(offset + 4) == crc(crc, buffer, offset + FRAME_HEAD_BYTES, length);
-  }
-
-  /// Loads LZ4, which is an optional dependency of the testkit.
-  static void loadCodec() throws IOException {
-    try {
-      Compression.LZ4.requireUsable();
-    } catch (UnusableCodecException e) {
-      throw new IOException(e.getMessage(), e);
-    }
+  /// Reads the frame header at `offset`; null if it is damaged.
+  static @Nullable FrameHeader frame(CRC32C crc, ByteBuffer buffer, int offset, GroupHeader head) {
+    int expected = FrameHeader.ownChecksum(crc, buffer, offset) ^ mask(head.runId, head.group);
+    return buffer.getInt(offset) == expected ? FrameHeader.read(buffer, offset) : null;
   }
 
   /// The mask for the checksums of a group's frames.
@@ -251,21 +203,10 @@ public final class JournalFormat {
     return (int) (mixed >>> 32);
   }
 
-  private static int crc(CRC32C crc, ByteBuffer buffer, int from, int length) {
-    int limit = buffer.limit();
-    int position = buffer.position();
-    buffer.limit(from + length).position(from);
-    crc.reset();
-    crc.update(buffer);
-    buffer.limit(limit).position(position);
-    return (int) crc.getValue();
-  }
-
   /// The header of a group.
   ///
   /// @param group the group number
-  /// @param position the start position in the unbounded stream; the position in the ring is this
-  ///   value modulo the ring's capacity
+  /// @param position its address
   /// @param length bytes of header and frames, excluding the padding to whole sectors
   /// @param overlapped the number of earlier groups that were not known to be durable when this
   ///   group's write began

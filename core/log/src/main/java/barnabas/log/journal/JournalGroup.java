@@ -1,6 +1,6 @@
 package barnabas.log.journal;
 
-import barnabas.log.journal.FrameBuffer.Frame;
+import barnabas.log.file.FrameHeader;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
@@ -28,7 +28,9 @@ final class JournalGroup {
   /// Where the copied bytes begin that are in no part yet.
   private int copiedFrom;
 
+  private long position;
   private int length;
+  private int batchBytes;
   private int frameCount;
   private int mask;
 
@@ -42,17 +44,20 @@ final class JournalGroup {
   }
 
   /// Empties the group.
-  void begin(int newMask) {
+  void begin(long newPosition, int newMask) {
+    position = newPosition;
     parts.clear();
     copies.clear().position(JournalFormat.GROUP_HEAD_BYTES);
     copiedFrom = 0;
     length = JournalFormat.GROUP_HEAD_BYTES;
+    batchBytes = 0;
     frameCount = 0;
     mask = newMask;
   }
 
-  int capacity() {
-    return copies.capacity();
+  /// A lower bound.
+  int batchBytes() {
+    return batchBytes;
   }
 
   boolean isEmpty() {
@@ -64,7 +69,7 @@ final class JournalGroup {
     return length;
   }
 
-  /// Adds as many of one loop's consecutive frames as fit.
+  /// Adds as many of one loop's frames as fit, as far as they are adjacent in memory.
   ///
   /// @param bytesMax the limit on the group's length
   /// @return their number
@@ -80,17 +85,23 @@ final class JournalGroup {
       frameCount++;
     }
     if (count > 0) {
-      frames.subList(0, count).forEach(frame -> frame.mask(mask));
-      for (ByteBuffer slice : frames.getFirst().run(bytesOf(frames, count))) {
+      Frame first = frames.getFirst();
+      for (int i = 0; i < count; i++) {
+        Frame frame = frames.get(i);
+        frame.place(position + length + frame.chainPosition - first.chainPosition, mask);
+      }
+      for (ByteBuffer slice : first.link.slices(first.index, bytesOf(frames, count))) {
         add(slice, inPlace);
       }
+      batchBytes +=
+          bytesOf(frames, count) - count * (FrameHeader.BYTES + JournalFormat.FRAME_ALIGNMENT - 1);
       frameCount += count;
     }
     return count;
   }
 
   /// Completes the group, and returns its buffers: whole, aligned sectors.
-  List<ByteBuffer> seal(long runId, long number, long position, int overlapped) {
+  List<ByteBuffer> seal(long runId, long number, int overlapped) {
     while (copies.position() % Folder.SECTOR_BYTES != 0) {
       copies.putLong(0);
     }
@@ -104,15 +115,17 @@ final class JournalGroup {
 
   /// The size of the padding frame that aligns a frame in the group as it is in its page, or 0.
   private int paddingBefore(Frame frame) {
-    int gap = Math.floorMod(frame.index() - length, Folder.SECTOR_BYTES);
-    return gap == 0 || gap >= JournalFormat.FRAME_HEAD_BYTES ? gap : gap + Folder.SECTOR_BYTES;
+    int gap = Math.floorMod(frame.index - length, Folder.SECTOR_BYTES);
+    return gap == 0 || gap >= FrameHeader.BYTES ? gap : gap + Folder.SECTOR_BYTES;
   }
 
   private static int fitting(List<Frame> frames, int bytesMax) {
     int count = 0;
     int left = bytesMax;
-    while (count < frames.size() && frames.get(count).bytes() <= left) {
-      left -= frames.get(count++).bytes();
+    while (count < frames.size()
+        && frames.get(count).bytes <= left
+        && (count == 0 || frames.get(count).follows(frames.get(count - 1)))) {
+      left -= frames.get(count++).bytes;
     }
     return count;
   }
@@ -120,7 +133,7 @@ final class JournalGroup {
   private static int bytesOf(List<Frame> frames, int count) {
     int bytes = 0;
     for (int i = 0; i < count; i++) {
-      bytes += frames.get(i).bytes();
+      bytes += frames.get(i).bytes;
     }
     return bytes;
   }

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// The two copies of a ring's header as read from disk; a corrupt copy is null. For use inside a
-/// disk task.
+/// The two copies of the journal's header as read from disk; a corrupt copy is null. For use inside
+/// a disk task.
 public record JournalHeaders(@Nullable JournalHeader first, @Nullable JournalHeader second) {
 
-  /// Recovery zero-fills at most this many missing bytes at the end of the ring file.
+  /// A ring that lacks more bytes has a wrong header, and a replay would search it for too long.
   private static final long MISSING_BYTES_MAX = 4L << 30;
 
   /// @throws barnabas.world.UnknownFormatException if one is of a version that this release doesn't
@@ -51,6 +51,6 @@ public record JournalHeaders(@Nullable JournalHeader first, @Nullable JournalHea
   }
 
   private static boolean isOld(@Nullable JournalHeader head) {
-    return head != null && head.version() < JournalFormat.VERSION;
+    return head != null && head.version() < RingFormat.VERSION;
   }
 }

@@ -1,6 +1,6 @@
 package barnabas.log.journal;
 
-import barnabas.log.journal.FrameBuffer.Frame;
+import barnabas.log.file.JournalFiles;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
@@ -18,9 +18,25 @@ final class JournalQueue {
 
   private @Nullable IOException failure;
 
-  /// The journal's writers.
-  List<JournalWriter> writers() {
-    return queues.stream().map(queue -> queue.writer).toList();
+  /// A writer whose frames wait; null if none do.
+  @Nullable JournalWriter waiting() {
+    for (int i = 0; i < queues.size(); i++) {
+      WriterQueue queue = queues.get((first + i) % queues.size());
+      if (!queue.frames.isEmpty()) {
+        return queue.writer;
+      }
+    }
+    return null;
+  }
+
+  /// The size of a group with a writer's first frames.
+  int groupBytes(JournalWriter writer, int framesMax) {
+    List<Frame> frames = queueOf(writer).frames;
+    long bytes = 0;
+    for (int i = 0; i < Math.min(framesMax, frames.size()); i++) {
+      bytes += frames.get(i).bytes;
+    }
+    return (int) Math.min(JournalFiles.BYTES_MAX, JournalFormat.groupBytes(bytes));
   }
 
   boolean isEmpty() {
@@ -57,27 +73,27 @@ final class JournalQueue {
     }
   }
 
-  /// Fills the ring's group. The writers take turns at being first.
+  /// Fills the next group. The writers take turns at being first.
   ///
   /// @return whether there is anything to write
-  boolean gatherInto(JournalRing ring) {
+  boolean gatherInto(GroupWrites writes) {
     // A marker promises that the frames before it are durable.
-    if (ring.writesInFlight() > 0 && queues.stream().anyMatch(each -> !each.marks.isEmpty())) {
+    if (writes.inFlight() > 0 && queues.stream().anyMatch(each -> !each.marks.isEmpty())) {
       return false;
     }
     for (int i = 0; i < queues.size(); i++) {
-      queues.get((first + i) % queues.size()).gatherInto(ring);
+      queues.get((first + i) % queues.size()).gatherInto(writes);
     }
-    if (!ring.groupIsEmpty()) {
+    if (!writes.isGroupEmpty()) {
       first = (first + 1) % queues.size();
     }
-    return !ring.groupIsEmpty();
+    return !writes.isGroupEmpty();
   }
 
   /// Called when the oldest group in flight is durable; adds one response per writer.
-  void groupWritten(long group, boolean compress, ArrayDeque<Runnable> answers) {
+  void groupWritten(long group, boolean isBusy, ArrayDeque<Runnable> answers) {
     for (WriterQueue queue : queues) {
-      queue.groupWritten(group, compress, answers);
+      queue.groupWritten(group, isBusy, answers);
     }
   }
 
@@ -116,29 +132,29 @@ final class JournalQueue {
     private long taken;
 
     /// The number of frames in each group in flight, by the group's number modulo the length.
-    private final int[] inGroups = new int[JournalRing.WRITES_MAX];
+    private final int[] inGroups = new int[GroupWrites.WRITES_MAX];
 
     WriterQueue(JournalWriter writer) {
       this.writer = writer;
     }
 
     /// Frames on either side of a marker are never in the same group.
-    void gatherInto(JournalRing ring) {
-      long group = ring.nextGroup() + ring.writesInFlight();
+    void gatherInto(GroupWrites writes) {
+      long group = writes.unwrittenGroup();
       while (!marks.isEmpty() && marks.getFirst().frames == taken) {
         Outcome<Long> outcome = marks.removeFirst().outcome;
         writer.loop().post(() -> outcome.done(group));
       }
       int ready = marks.isEmpty() ? frames.size() : (int) (marks.getFirst().frames - taken);
       if (ready > 0) {
-        int inGroup = ring.gather(frames.subList(0, ready));
+        int inGroup = writes.gather(frames.subList(0, ready));
         inGroups[Math.floorMod(group, inGroups.length)] = inGroup;
         frames.subList(0, inGroup).clear();
         taken += inGroup;
       }
     }
 
-    void groupWritten(long group, boolean compress, ArrayDeque<Runnable> answers) {
+    void groupWritten(long group, boolean isBusy, ArrayDeque<Runnable> answers) {
       int slot = Math.floorMod(group, inGroups.length);
       int count = inGroups[slot];
       if (count > 0) {
@@ -146,8 +162,8 @@ final class JournalQueue {
         Loop owner = writer.loop();
         answers.add(
             owner.current()
-                ? () -> writer.durable(count, compress)
-                : () -> owner.post(() -> writer.durable(count, compress)));
+                ? () -> writer.durable(count, isBusy)
+                : () -> owner.post(() -> writer.durable(count, isBusy)));
       }
     }
 

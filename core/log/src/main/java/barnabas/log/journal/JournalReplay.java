@@ -1,29 +1,35 @@
 package barnabas.log.journal;
 
-import barnabas.log.file.SummaryFile;
+import barnabas.log.file.FrameHeader;
+import barnabas.log.file.JournalFiles;
+import barnabas.log.file.LogTasks;
 import barnabas.world.DiskFile;
 import barnabas.world.EndMark;
 import barnabas.world.Folder;
+import barnabas.world.Invariant;
 import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Replays a journal from its start. Owned by the recovery task that opens it.
 ///
-/// The caller calls [#open], then [#forEach] to write each batch to its segment file, then recovers
-/// and syncs those files, and finally calls [#finish].
+/// The caller calls [#open], then [#forEach] to add each batch to its segment, then recovers and
+/// syncs those files, and finally calls [#finish].
 public final class JournalReplay {
   private static final String NEW_FILE = JournalFormat.FILE + ".new";
 
   /// How many maximum group lengths to search after a corrupt group for a later one: the next group
-  /// starts within one length, and it may be corrupt too. If the file is truncated, the whole ring
-  /// is searched.
+  /// starts within one length, and it may be corrupt too. A ring that is truncated is searched
+  /// whole.
   private static final int SEARCHED_GROUPS = 2;
 
   private final Folder folder;
@@ -37,70 +43,68 @@ public final class JournalReplay {
   /// Invalid groups before valid ones, by number, while nothing shows that their writes had ended.
   private final TreeMap<Long, JournalDamage> holes = new TreeMap<>();
 
+  /// The positions of the last groups, whose writes may have failed.
+  private final ArrayDeque<Long> lastPositions = new ArrayDeque<>();
+
   private long nextGroup;
   private long endPosition;
+  private boolean hasLoss;
   private boolean read;
 
   /// How far to search after a corrupt group for a later one.
-  private final long searchedBytes;
+  private long searchedBytes;
 
-  private JournalReplay(
-      Folder folder,
-      DiskFile file,
-      JournalHeader head,
-      JournalSettings settings,
-      long searchedBytes) {
+  private JournalReplay(Folder folder, DiskFile file, JournalSettings settings) throws IOException {
     this.folder = folder;
     this.file = file;
-    this.head = head;
+    this.head = readHead(file);
     this.settings = settings;
-    this.searchedBytes = searchedBytes;
+    this.searchedBytes = (long) SEARCHED_GROUPS * head.groupBytesMax();
     this.nextGroup = head.startGroup();
     this.endPosition = head.startPosition();
     this.read = head.clean();
+    long missing = JournalFormat.HEADS_BYTES + head.capacityBytes() - file.size();
+    if (missing > 0) {
+      searchedBytes = head.capacityBytes();
+      String message = "%s has lost its last %d bytes".formatted(JournalFormat.FILE, missing);
+      damages.add(new JournalDamage(message, List.of(), false));
+    }
   }
 
-  /// Opens a directory's ring, creating it if necessary. A missing end of the file is zero-filled
-  /// and reported.
+  /// Opens a directory's journal, creating it if necessary, and deletes the files that it has
+  /// freed.
   ///
-  /// @param firstGroup the first group number of a new ring, above all that the logs refer to
+  /// @param firstGroup the first group number of a new journal, above all that the logs refer to
   /// @throws IOException if both copies of the header are corrupt, among other causes
   public static JournalReplay open(Folder folder, JournalSettings settings, long firstGroup)
       throws IOException {
     if (!folder.exists(JournalFormat.FILE)) {
       EndMark.remove(folder, JournalFormat.END_FILE);
-      JournalHeader fresh = JournalHeader.fresh(settings, firstGroup);
-      boolean summaries = folder.exists(SummaryFile.NAME);
-      create(folder, summaries ? fresh.atLeast(JournalFormat.SUMMARIES_VERSION) : fresh);
+      create(folder, JournalHeader.fresh(settings, JournalFiles.list(folder), firstGroup));
     }
-    DiskFile file = folder.openDurable(JournalFormat.FILE);
-    JournalHeader head = readHead(file);
-    long missing = JournalFormat.HEADS_BYTES + head.capacityBytes() - file.size();
-    if (missing <= 0) {
-      return new JournalReplay(
-          folder, file, head, settings, (long) SEARCHED_GROUPS * head.groupBytesMax());
+    var replay = new JournalReplay(folder, folder.openDurable(JournalFormat.FILE), settings);
+    JournalHeader head = replay.head;
+    if (!head.isOfRing() && !head.clean()) {
+      // Its last write may have failed, and the deletions rely on it.
+      head.write(replay.file, Folder.alignedBuffer(Folder.SECTOR_BYTES));
     }
-    JournalReplay replay = new JournalReplay(folder, file, head, settings, head.capacityBytes());
-    String message = "%s has lost its last %d bytes".formatted(JournalFormat.FILE, missing);
-    replay.damages.add(new JournalDamage(message, List.of(), false));
-    fill(file, (head.capacityBytes() - missing) & -Folder.SECTOR_BYTES, head.capacityBytes());
+    for (long number :
+        JournalFiles.list(folder)
+            .headSet(head.isOfRing() ? JournalFiles.NONE : head.oldestFile())) {
+      folder.delete(JournalFiles.path(number));
+    }
     return replay;
   }
 
-  /// Visits the batches in the journal without changing the file. Returns the finished replay, from
-  /// which the caller can learn of damage; null if the file is missing or truncated.
+  /// Visits the batches in the journal without changing a file. Returns the finished replay, from
+  /// which the caller can learn of damage; null if there is no journal.
   public static @Nullable JournalReplay inspect(Folder folder, Visitor visitor) throws IOException {
     if (!folder.exists(JournalFormat.FILE)) {
       return null;
     }
     DiskFile file = folder.openDurable(JournalFormat.FILE);
     try {
-      JournalHeader head = readHead(file);
-      if (file.size() < JournalFormat.HEADS_BYTES + head.capacityBytes()) {
-        return null;
-      }
-      long searched = (long) SEARCHED_GROUPS * head.groupBytesMax();
-      var replay = new JournalReplay(folder, file, head, JournalSettings.DEFAULT, searched);
+      var replay = new JournalReplay(folder, file, JournalSettings.DEFAULT);
       replay.forEach(visitor);
       return replay;
     } finally {
@@ -114,8 +118,7 @@ public final class JournalReplay {
     }
     DiskFile file = folder.openDurable(NEW_FILE);
     try {
-      fill(file, 0, fresh.capacityBytes());
-      new JournalRing(file, fresh).writeHead(fresh);
+      fresh.write(file, Folder.alignedBuffer(Folder.SECTOR_BYTES));
     } catch (IOException cause) {
       if (ResourceExhaustion.causedBy(cause)) {
         folder.delete(NEW_FILE);
@@ -126,12 +129,6 @@ public final class JournalReplay {
     }
     folder.rename(NEW_FILE, JournalFormat.FILE);
     folder.sync("");
-  }
-
-  private static void fill(DiskFile file, long fromBytes, long toBytes) throws IOException {
-    for (long filled = fromBytes; filled < toBytes; ) {
-      filled += JournalRing.zeroFill(file, filled, toBytes);
-    }
   }
 
   private static JournalHeader readHead(DiskFile file) throws IOException {
@@ -164,14 +161,20 @@ public final class JournalReplay {
   /// may include batches that were never acknowledged.
   public void forEach(Visitor visitor) throws IOException {
     if (!read) {
-      visitGroups(visitor);
+      try (GroupSource source =
+          head.isOfRing()
+              ? new RingFormat(folder.open(JournalFormat.FILE), head)
+              : new StoredFiles(folder)) {
+        new Pass(source, visitor).run();
+      }
+      read = true;
     }
     while (!holes.isEmpty() && lacksGroupsFrom(holes.firstKey())) {
       wereDurableBefore(holes.firstKey() + 1);
     }
     if (lacksGroupsFrom(nextGroup)) {
       JournalDamage last = lacksGroupsFrom(nextGroup + 1) ? null : incomplete;
-      String message = "%s lacks synced groups from %d on".formatted(JournalFormat.FILE, nextGroup);
+      String message = "the journal lacks synced groups from %d on".formatted(nextGroup);
       damages.add(
           last == null
               ? new JournalDamage(message, List.of(), false)
@@ -189,35 +192,6 @@ public final class JournalReplay {
     return new EndMark(0, group).isBehind(folder, JournalFormat.END_FILE);
   }
 
-  private void visitGroups(Visitor visitor) throws IOException {
-    JournalWindow window = new JournalWindow(file, head);
-    while (true) {
-      JournalFormat.GroupHeader group = window.groupHead(endPosition, nextGroup);
-      if (group != null) {
-        wereDurableBefore(group.group() - group.overlapped());
-      }
-      List<DamagedFrame> broken = new ArrayList<>();
-      boolean allLegible = group != null && visit(window, group, visitor, broken);
-      if (group != null && allLegible && broken.isEmpty()) {
-        endPosition += JournalFormat.roundUpToSectors(group.length());
-        nextGroup++;
-        continue;
-      }
-      JournalFormat.GroupHeader later = window.laterGroup(endPosition, nextGroup, searchedBytes);
-      if (later == null) {
-        endAt(window, group, broken, allLegible, visitor);
-        break;
-      }
-      if (!allLegible) {
-        salvage(window, later.position(), visitor);
-      }
-      holes.put(nextGroup, damage(later, broken, group, allLegible));
-      endPosition = later.position();
-      nextGroup = later.group();
-    }
-    read = true;
-  }
-
   /// The corruption found in completely written groups. Available after [#forEach].
   public List<JournalDamage> damages() {
     return List.copyOf(damages);
@@ -229,146 +203,245 @@ public final class JournalReplay {
     return Stream.concat(holes.values().stream(), Stream.ofNullable(incomplete)).toList();
   }
 
+  /// Makes the replayed frames durable, before anything relies on them. A write that has failed or
+  /// was interrupted may be readable, and yet not be on the disk.
+  public void sync() throws IOException {
+    lastPositions.add(endPosition);
+    long from = lastPositions.getFirst();
+    if (head.isOfRing() || head.clean()) {
+      return;
+    }
+    for (long number : JournalFiles.list(folder).tailSet(JournalFiles.number(from))) {
+      DiskFile each = folder.open(JournalFiles.path(number));
+      try {
+        // The groups in flight lie next to each other, in one file or in two.
+        int start = number == JournalFiles.number(from) ? JournalFiles.position(from) : 0;
+        long bytes = (GroupWrites.WRITES_MAX + 1L) * head.groupBytesMax();
+        LogTasks.writeAgain(each, start, (int) Math.min(each.size(), start + bytes));
+        each.sync();
+      } finally {
+        each.close();
+      }
+      if (number > JournalFiles.number(endPosition)) {
+        break;
+      }
+    }
+    if (folder.exists(JournalFiles.FOLDER)) {
+      folder.sync(JournalFiles.FOLDER);
+    }
+  }
+
   /// Starts a new run after the replayed data, which is then never replayed again. Call it once all
-  /// of that data is synced in the segment files.
+  /// of that data is synced in the segments.
   ///
   /// @param runId a random number
-  /// @param groupMin the highest journal floor of the logs. A damaged ring may have lost the groups
-  ///   up to it, and a log would ignore new entries that reused their numbers.
-  public ReplayedRing finish(long runId, long groupMin) throws IOException {
-    if (!read) {
-      throw new IllegalStateException("the journal was not replayed");
-    }
-    if (head.capacityBytes() < 4L * settings.groupBytesMax()) {
-      throw new IOException(
-          "the journal ring is too small for a group size of " + settings.groupBytesMax());
-    }
+  /// @param groupMin the highest journal floor of the logs. A damaged journal may have lost the
+  ///   groups up to it, and a log would ignore new entries that reused their numbers.
+  public ReplayedJournal finish(long runId, long groupMin) throws IOException {
+    Invariant.check(read, "the journal must be replayed first", head);
     if (!damages.isEmpty()) {
       EndMark.remove(folder, JournalFormat.END_FILE);
     }
+    SortedMap<Long, Integer> sizes = new TreeMap<>();
+    for (long number : JournalFiles.list(folder)) {
+      sizes.put(
+          number,
+          (int)
+              Math.min(JournalFiles.BYTES_MAX, LogTasks.sizeOf(folder, JournalFiles.path(number))));
+    }
+    // Extents may name frames after the end: those of an interrupted write, or beyond damage.
+    boolean isEndCertain = head.isOfRing() || head.clean() || sizes.isEmpty();
+    long position =
+        isEndCertain ? endPosition : Math.max(endPosition, JournalFiles.start(sizes.lastKey() + 1));
     JournalHeader begun =
-        head.forRun(runId, Math.max(nextGroup, groupMin), endPosition, settings.groupBytesMax());
-    new JournalRing(file, begun).writeHead(begun);
-    return new ReplayedRing(file, begun);
-  }
-
-  /// Notes an invalid last group, unless its place has no trace of it.
-  private void endAt(
-      JournalWindow window,
-      JournalFormat.@Nullable GroupHeader group,
-      List<DamagedFrame> broken,
-      boolean allLegible,
-      Visitor visitor)
-      throws IOException {
-    long ringEnd = head.startPosition() + head.capacityBytes();
-    if (group == null && (endPosition == ringEnd || !hasFirstFrame(window))) {
-      return;
+        head.forRun(runId, Math.max(nextGroup, groupMin), position, settings.groupBytesMax());
+    begun.write(file, Folder.alignedBuffer(Folder.SECTOR_BYTES));
+    if (file.size() > JournalFormat.HEADS_BYTES) {
+      file.resize(JournalFormat.HEADS_BYTES);
     }
-    if (!allLegible) {
-      salvage(window, ringEnd, visitor);
+    return new ReplayedJournal(file, begun, sizes);
+  }
+
+  /// The reading of all groups from the journal's start on.
+  private final class Pass {
+    private final GroupSource source;
+    private final JournalWindow window;
+    private final Visitor visitor;
+
+    /// The damaged frames of the group that is being read.
+    private final List<JournalFrame> broken = new ArrayList<>();
+
+    Pass(GroupSource source, Visitor visitor) {
+      this.source = source;
+      this.window = new JournalWindow(source, head);
+      this.visitor = visitor;
     }
-    String message = "group %d, the last one of the journal, is incomplete".formatted(nextGroup);
-    incomplete = new JournalDamage(message, List.copyOf(broken), allLegible);
-  }
 
-  private boolean hasFirstFrame(JournalWindow window) throws IOException {
-    var group =
-        new JournalFormat.GroupHeader(
-            head.runId(), nextGroup, endPosition, head.groupBytesMax(), 0);
-    return legibleFrame(
-            window.bytes(endPosition, Folder.SECTOR_BYTES), JournalFormat.GROUP_HEAD_BYTES, group)
-        != null;
-  }
-
-  /// Visits the intact frames of a group and collects the corrupt ones.
-  ///
-  /// @return whether all frame headers are readable
-  private boolean visit(
-      JournalWindow window,
-      JournalFormat.GroupHeader group,
-      Visitor visitor,
-      List<DamagedFrame> broken)
-      throws IOException {
-    ByteBuffer bytes = window.bytes(group.position(), group.length());
-    int offset = JournalFormat.GROUP_HEAD_BYTES;
-    for (int i = 0; i < group.frameCount(); i++) {
-      JournalFrame frame = legibleFrame(bytes, offset, group);
-      if (frame == null) {
-        return false;
-      }
-      if (!visitIfValid(bytes, offset, frame, visitor)) {
-        broken.add(
-            DamagedFrame.of(
-                frame, bytes.slice(offset + JournalFormat.FRAME_HEAD_BYTES, frame.storedLength())));
-      }
-      offset += JournalFormat.frameBytes(frame.storedLength());
-    }
-    return true;
-  }
-
-  /// Visits the intact frames between a corrupt header and the next intact group. They may be the
-  /// only copy of their batches, and their checksums identify them without the frames before them.
-  /// Some may have been visited already.
-  private void salvage(JournalWindow window, long toPosition, Visitor visitor) throws IOException {
-    int length = (int) Math.min(toPosition - endPosition, head.groupBytesMax());
-    var group = new JournalFormat.GroupHeader(head.runId(), nextGroup, endPosition, length, 0);
-    ByteBuffer bytes = window.bytes(endPosition, length);
-    for (int offset = JournalFormat.GROUP_HEAD_BYTES; offset < length; ) {
-      JournalFrame frame = legibleFrame(bytes, offset, group);
-      if (frame == null) {
-        offset += JournalFormat.FRAME_ALIGNMENT;
-      } else {
-        visitIfValid(bytes, offset, frame, visitor);
-        offset += JournalFormat.frameBytes(frame.storedLength());
+    void run() throws IOException {
+      while (true) {
+        JournalFormat.GroupHeader group = nextHead();
+        if (group != null) {
+          wereDurableBefore(group.group() - group.overlapped());
+          lastPositions.add(endPosition);
+          if (lastPositions.size() > GroupWrites.WRITES_MAX) {
+            lastPositions.remove();
+          }
+        }
+        broken.clear();
+        boolean allLegible = group != null && visit(group);
+        if (group != null && allLegible && broken.isEmpty()) {
+          endPosition += JournalFormat.roundUpToSectors(group.length());
+          nextGroup++;
+          continue;
+        }
+        hasLoss = true;
+        JournalFormat.GroupHeader later = window.laterGroup(endPosition, nextGroup, searchedBytes);
+        if (later == null) {
+          endAt(group, allLegible);
+          return;
+        }
+        if (!allLegible) {
+          salvage(endPosition, later.position());
+          if (group == null && source.nextFile(endPosition) >= 0) {
+            salvage(source.nextFile(endPosition), later.position());
+          }
+        }
+        holes.put(nextGroup, damage(later, group != null && allLegible));
+        endPosition = later.position();
+        nextGroup = later.group();
       }
     }
-  }
 
-  /// @return false if the frame has corrupt batches
-  private boolean visitIfValid(ByteBuffer bytes, int offset, JournalFrame frame, Visitor visitor)
-      throws IOException {
-    if (frame.isPadding()) {
-      return true;
-    }
-    ByteBuffer batches = JournalFormat.batches(crc, bytes, offset, frame);
-    if (batches != null) {
-      visitor.frame(frame, batches);
-    }
-    return batches != null;
-  }
-
-  private @Nullable JournalFrame legibleFrame(
-      ByteBuffer bytes, int offset, JournalFormat.GroupHeader group) {
-    if (offset + JournalFormat.FRAME_HEAD_BYTES > group.length()) {
+    /// A group that does not fit into the rest of its file begins a later one.
+    private JournalFormat.@Nullable GroupHeader nextHead() throws IOException {
+      for (long at = endPosition; at >= 0; at = source.nextFile(at)) {
+        JournalFormat.GroupHeader group = window.groupHead(at, nextGroup);
+        if (group != null || hasFirstFrame(at)) {
+          endPosition = at;
+          return group;
+        }
+      }
       return null;
     }
-    JournalFrame frame = JournalFormat.frame(crc, bytes, offset, group);
-    boolean fits =
-        frame != null
-            && frame.storedLength() >= 0
-            && frame.storedLength() <= frame.length()
-            && frame.length() <= head.groupBytesMax()
-            && frame.position() >= 0
-            && frame.position() <= Integer.MAX_VALUE - frame.length()
-            && frame.storedLength() <= group.length() - offset - JournalFormat.FRAME_HEAD_BYTES;
-    return fits ? frame : null;
-  }
 
-  private JournalDamage damage(
-      JournalFormat.GroupHeader later,
-      List<DamagedFrame> broken,
-      JournalFormat.@Nullable GroupHeader group,
-      boolean allLegible) {
-    String message =
-        "groups %d to %d of the journal are damaged, at bytes %d to %d of %s"
-            .formatted(
-                nextGroup,
-                later.group() - 1,
-                head.filePosition(endPosition),
-                head.filePosition(later.position()),
-                JournalFormat.FILE);
-    boolean onlyThisGroup = group != null && later.group() == nextGroup + 1;
-    return new JournalDamage(message, List.copyOf(broken), onlyThisGroup && allLegible);
+    /// Notes an invalid last group, unless its place has no trace of it.
+    private void endAt(JournalFormat.@Nullable GroupHeader group, boolean allLegible)
+        throws IOException {
+      if (group == null && !hasFirstFrame(endPosition)) {
+        return;
+      }
+      if (!allLegible) {
+        salvage(endPosition, Long.MAX_VALUE);
+      }
+      String message = "group %d, the last one of the journal, is incomplete".formatted(nextGroup);
+      incomplete = new JournalDamage(message, List.copyOf(broken), allLegible);
+    }
+
+    private boolean hasFirstFrame(long position) throws IOException {
+      var group =
+          new JournalFormat.GroupHeader(head.runId(), nextGroup, position, head.groupBytesMax(), 0);
+      return legibleFrame(
+              window.bytes(position, Folder.SECTOR_BYTES), JournalFormat.GROUP_HEAD_BYTES, group)
+          != null;
+    }
+
+    /// Visits the intact frames of a group and collects the corrupt ones.
+    ///
+    /// @return whether all frame headers are readable
+    private boolean visit(JournalFormat.GroupHeader group) throws IOException {
+      ByteBuffer bytes = window.bytes(group.position(), group.length());
+      int offset = JournalFormat.GROUP_HEAD_BYTES;
+      for (int i = 0; i < group.frameCount(); i++) {
+        FrameHeader frame = legibleFrame(bytes, offset, group);
+        if (frame == null) {
+          return false;
+        }
+        visit(bytes, offset, frame, group, broken::add);
+        offset += JournalFormat.frameBytes(source.storedBytes(frame));
+      }
+      return true;
+    }
+
+    /// Visits the intact frames between a corrupt header and the next intact group. They may be the
+    /// only copy of their batches, and their checksums identify them without the frames before
+    /// them. Some may have been visited already.
+    private void salvage(long position, long toPosition) throws IOException {
+      ByteBuffer bytes =
+          window.bytes(position, Math.clamp(toPosition - position, 0, head.groupBytesMax()));
+      var group =
+          new JournalFormat.GroupHeader(head.runId(), nextGroup, position, bytes.limit(), 0);
+      for (int offset = JournalFormat.GROUP_HEAD_BYTES; offset < bytes.limit(); ) {
+        FrameHeader frame = legibleFrame(bytes, offset, group);
+        if (frame == null) {
+          offset += JournalFormat.FRAME_ALIGNMENT;
+        } else {
+          visit(bytes, offset, frame, group, _ -> {});
+          offset += JournalFormat.frameBytes(source.storedBytes(frame));
+        }
+      }
+    }
+
+    private void visit(
+        ByteBuffer bytes,
+        int offset,
+        FrameHeader frame,
+        JournalFormat.GroupHeader group,
+        Consumer<JournalFrame> damaged)
+        throws IOException {
+      if (frame.log().topicId().equals(JournalFormat.NO_LOG.topicId())) {
+        return;
+      }
+      int from = offset + FrameHeader.BYTES;
+      ByteBuffer stored =
+          bytes.slice(from, Math.min(source.storedBytes(frame), bytes.limit() - from));
+      boolean isIntact =
+          stored.limit() == source.storedBytes(frame)
+              && frame.checksum() == FrameHeader.checksum(crc, stored, 0, stored.limit());
+      ByteBuffer batches = isIntact ? source.decode(frame, stored) : null;
+      JournalFrame found =
+          source.describe(
+              group.group(),
+              group.position() + offset,
+              frame,
+              batches == null ? stored : batches,
+              batches != null,
+              hasLoss);
+      if (batches == null) {
+        hasLoss = true;
+        damaged.accept(found);
+      } else {
+        visitor.frame(found, batches);
+      }
+    }
+
+    private @Nullable FrameHeader legibleFrame(
+        ByteBuffer bytes, int offset, JournalFormat.GroupHeader group) {
+      if (offset + FrameHeader.BYTES > bytes.limit()) {
+        return null;
+      }
+      FrameHeader frame = JournalFormat.frame(crc, bytes, offset, group);
+      boolean fits =
+          frame != null
+              && source.storedBytes(frame) >= 0
+              && source.storedBytes(frame) <= frame.length()
+              && frame.length() <= head.groupBytesMax()
+              && frame.position() >= 0
+              && frame.position() <= Integer.MAX_VALUE - frame.length()
+              && source.storedBytes(frame) <= group.length() - offset - FrameHeader.BYTES;
+      return fits ? frame : null;
+    }
+
+    private JournalDamage damage(JournalFormat.GroupHeader later, boolean allLegible) {
+      String message =
+          "groups %d to %d of the journal are damaged, from %s to %s"
+              .formatted(
+                  nextGroup,
+                  later.group() - 1,
+                  source.place(endPosition),
+                  source.place(later.position()));
+      return new JournalDamage(
+          message, List.copyOf(broken), allLegible && later.group() == nextGroup + 1);
+    }
   }
 
   /// Receives the replayed batches.

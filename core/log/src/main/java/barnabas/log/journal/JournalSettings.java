@@ -1,72 +1,88 @@
 package barnabas.log.journal;
 
+import barnabas.log.file.JournalFiles;
 import barnabas.world.Folder;
 
-/// The sizes of a journal, in bytes. The sizes of the ring and of the largest group are multiples
-/// of the sector size.
+/// The sizes of a journal, in bytes. Those of files and groups are multiples of the sector size.
 ///
-/// @param ringBytesMin the capacity of a new ring
-/// @param ringBytesMax the ring doubles up to this size while its reclaims take much time
-/// @param fastRingBytesMax the same on a device that reads the doubled ring within a second
+/// @param fileBytesMin the size of a file under a light load, or on a nearly full disk
+/// @param fileBytesMax the size of other files, and the most that is sorted before files are freed
+/// @param boundedBytesMax the journal grows no further while its backlog must stay small: on a
+///   nearly full disk, and until the cluster's upgrade is finalized
 /// @param groupBytesMax the largest group, including padding and headers
-/// @param entryBytesMax the largest batch; larger ones bypass the journal
-/// @param eraseDelayMs the age from which the ring's batches are [erased][JournalEraser]
+/// @param frameBytesMax larger batches bypass the journal or, after a backlog, take several frames
+/// @param eraseDelayMs the time after which deleted records are removed from the journal
+/// @param busyShare sorting waits while the journal takes this share of the device's time
 public record JournalSettings(
-    long ringBytesMin,
-    long ringBytesMax,
-    long fastRingBytesMax,
+    int fileBytesMin,
+    int fileBytesMax,
+    long boundedBytesMax,
     int groupBytesMax,
-    int entryBytesMax,
-    long eraseDelayMs) {
+    int frameBytesMax,
+    long eraseDelayMs,
+    double busyShare) {
 
   /// The largest group that the format allows.
   static final int GROUP_BYTES_LIMIT = 16 << 20;
 
-  private static final long ERASE_DELAY_MS = 30 * 60_000;
-
-  /// A ring of 8 MiB is zero-filled while a first start elects its controller; at 256 MiB the files
-  /// of 1,000 partitions are synced every few seconds at full load. From 256 KiB up, syncing one
-  /// file costs less than writing its bytes twice.
+  /// From 256 KiB up, a sync of the batch's own segment is as fast as the journal.
   public static final JournalSettings DEFAULT =
-      new JournalSettings(8 << 20, 256 << 20, 1 << 20, 256 << 10);
+      new JournalSettings(8 << 20, JournalFiles.BYTES_MAX, 1 << 20, 256 << 10);
 
   public JournalSettings {
-    requireSectors("ringBytesMin", ringBytesMin);
-    requireSectors("ringBytesMax", ringBytesMax);
-    requireSectors("fastRingBytesMax", fastRingBytesMax);
-    requireSectors("groupBytesMax", groupBytesMax);
-    long entryWithHeads =
-        (long) JournalFormat.GROUP_HEAD_BYTES + JournalFormat.FRAME_HEAD_BYTES + entryBytesMax;
-    if (entryBytesMax < 1
-        || JournalFormat.roundUpToSectors(entryWithHeads) > groupBytesMax
-        || ringBytesMin < 4L * groupBytesMax
-        || ringBytesMax < ringBytesMin
-        || fastRingBytesMax < ringBytesMax
-        || groupBytesMax > GROUP_BYTES_LIMIT) {
+    if ((fileBytesMin | fileBytesMax | groupBytesMax) % Folder.SECTOR_BYTES != 0
+        || frameBytesMax < 1
+        || JournalFormat.groupBytes(JournalFormat.frameBytes(frameBytesMax)) > groupBytesMax
+        || groupBytesMax > Math.min(fileBytesMin, GROUP_BYTES_LIMIT)
+        || fileBytesMin > fileBytesMax
+        || fileBytesMax > JournalFiles.BYTES_MAX) {
       throw new IllegalArgumentException(
-          "inconsistent journal sizes: ring %d to %d, group %d, entry %d"
-              .formatted(ringBytesMin, ringBytesMax, groupBytesMax, entryBytesMax));
+          "inconsistent journal sizes: files %d to %d, group %d, frame %d"
+              .formatted(fileBytesMin, fileBytesMax, groupBytesMax, frameBytesMax));
     }
   }
 
-  public JournalSettings(
-      long ringBytesMin, long ringBytesMax, int groupBytesMax, int entryBytesMax) {
-    this(ringBytesMin, ringBytesMax, ringBytesMax, groupBytesMax, entryBytesMax, ERASE_DELAY_MS);
+  public JournalSettings(int fileBytesMin, int fileBytesMax, int groupBytesMax, int frameBytesMax) {
+    this(
+        fileBytesMin,
+        fileBytesMax,
+        4L * fileBytesMax,
+        groupBytesMax,
+        frameBytesMax,
+        30 * 60_000,
+        0.25);
   }
 
-  public JournalSettings withFastRingBytesMax(long bytes) {
+  public JournalSettings withBoundedBytesMax(long bytes) {
     return new JournalSettings(
-        ringBytesMin, ringBytesMax, bytes, groupBytesMax, entryBytesMax, eraseDelayMs);
+        fileBytesMin, fileBytesMax, bytes, groupBytesMax, frameBytesMax, eraseDelayMs, busyShare);
   }
 
   public JournalSettings withEraseDelayMs(long delayMs) {
     return new JournalSettings(
-        ringBytesMin, ringBytesMax, fastRingBytesMax, groupBytesMax, entryBytesMax, delayMs);
+        fileBytesMin,
+        fileBytesMax,
+        boundedBytesMax,
+        groupBytesMax,
+        frameBytesMax,
+        delayMs,
+        busyShare);
   }
 
-  private static void requireSectors(String name, long bytes) {
-    if (bytes < Folder.SECTOR_BYTES || bytes % Folder.SECTOR_BYTES != 0) {
-      throw new IllegalArgumentException(name + " is not a multiple of the sector size: " + bytes);
-    }
+  public JournalSettings withBusyShare(double share) {
+    return new JournalSettings(
+        fileBytesMin,
+        fileBytesMax,
+        boundedBytesMax,
+        groupBytesMax,
+        frameBytesMax,
+        eraseDelayMs,
+        share);
+  }
+
+  /// The time of a group up to this size is mostly the device's latency. The loop may write such a
+  /// group itself; other threads write larger ones while the loop continues.
+  int shortGroupBytes() {
+    return Math.max(groupBytesMax / 64, Folder.SECTOR_BYTES);
   }
 }

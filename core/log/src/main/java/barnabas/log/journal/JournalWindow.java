@@ -1,43 +1,54 @@
 package barnabas.log.journal;
 
-import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// A sliding read buffer over the journal's ring. Owned by its replay.
+/// A sliding read buffer over the stored groups. Owned by its replay.
 final class JournalWindow {
   private static final int READ_AHEAD_BYTES = 1 << 20;
 
-  private final DiskFile file;
+  private final GroupSource source;
   private final JournalHeader head;
   private final ByteBuffer buffer;
   private final CRC32C crc = new CRC32C();
   private long from;
-  private long to;
 
-  JournalWindow(DiskFile file, JournalHeader head) {
-    this.file = file;
+  JournalWindow(GroupSource source, JournalHeader head) {
+    this.source = source;
     this.head = head;
-    this.buffer = Folder.alignedBuffer(head.groupBytesMax() + READ_AHEAD_BYTES);
-    this.from = head.startPosition();
-    this.to = from;
+    this.buffer = Folder.alignedBuffer(head.groupBytesMax() + READ_AHEAD_BYTES).limit(0);
   }
 
-  /// The head of the group that is expected at a position; null if it isn't there.
+  /// The header of the group that is expected at a position; null if it isn't there.
   JournalFormat.@Nullable GroupHeader groupHead(long position, long group) throws IOException {
     JournalFormat.GroupHeader found = groupHeadAt(position);
     return found != null && found.group() == group ? found : null;
   }
 
-  /// The first valid header of a later group within this many bytes after a corrupt one; null if
-  /// there is none.
+  /// The first valid header of a later group after a corrupt one; null if there is none.
+  ///
+  /// @param searchedBytes how far to search in each file, unless a later file has such a group
   JournalFormat.@Nullable GroupHeader laterGroup(long position, long group, long searchedBytes)
       throws IOException {
-    long searchEnd = position + searchedBytes;
-    for (long at = position + Folder.SECTOR_BYTES; at <= searchEnd; at += Folder.SECTOR_BYTES) {
+    JournalFormat.GroupHeader found = search(position, group, searchedBytes);
+    long next = source.nextFile(position);
+    if (found == null
+        && next >= 0
+        && laterGroup(next, group, searchedBytes) instanceof JournalFormat.GroupHeader later) {
+      return Objects.requireNonNullElse(search(position, group, next - position), later);
+    }
+    return found;
+  }
+
+  private JournalFormat.@Nullable GroupHeader search(long position, long group, long bytes)
+      throws IOException {
+    for (long at = position;
+        at <= position + bytes && bytes(at, 1).hasRemaining();
+        at += Folder.SECTOR_BYTES) {
       JournalFormat.GroupHeader found = groupHeadAt(at);
       if (found != null && found.group() > group) {
         return found;
@@ -46,59 +57,37 @@ final class JournalWindow {
     return null;
   }
 
-  /// The bytes of a group.
+  /// Bytes from a position on; fewer if their file ends earlier.
   ByteBuffer bytes(long position, int length) throws IOException {
-    require(position, length);
-    return buffer.slice((int) (position - from), length);
+    if (position < from || position + length > from + buffer.limit()) {
+      boolean overlaps =
+          position >= from
+              && position < from + buffer.limit()
+              && buffer.limit() == buffer.capacity();
+      buffer.position(overlaps ? (int) (position - from) : buffer.limit()).compact();
+      from = position;
+      // The next file's addresses may follow at once, but no group continues there.
+      if (!overlaps || source.nextFile(position) != position + buffer.position()) {
+        source.read(position + buffer.position(), buffer);
+      }
+      buffer.flip();
+    }
+    int index = (int) (position - from);
+    return buffer.slice(index, Math.min(length, buffer.limit() - index));
   }
 
   private JournalFormat.@Nullable GroupHeader groupHeadAt(long position) throws IOException {
-    if (position - head.startPosition() + Folder.SECTOR_BYTES > head.capacityBytes()) {
-      return null;
-    }
-    require(position, Folder.SECTOR_BYTES);
-    JournalFormat.GroupHeader found = JournalFormat.groupHead(crc, buffer, (int) (position - from));
+    ByteBuffer bytes = bytes(position, JournalFormat.GROUP_HEAD_BYTES);
+    JournalFormat.GroupHeader found =
+        bytes.limit() < JournalFormat.GROUP_HEAD_BYTES
+            ? null
+            : JournalFormat.groupHead(crc, bytes, 0);
     boolean belongsHere =
         found != null
             && found.runId() == head.runId()
             && found.position() == position
             && found.length() >= JournalFormat.GROUP_HEAD_BYTES
-            && found.length() <= head.groupBytesMax()
-            && JournalFormat.roundUpToSectors(found.length())
-                <= head.capacityBytes() - (position - head.startPosition());
+            && found.length() <= head.groupBytesMax();
     return belongsHere ? found : null;
-  }
-
-  /// Makes sure that a piece of the stream is in the buffer.
-  private void require(long position, int length) throws IOException {
-    if (position >= from && position + length <= to) {
-      return;
-    }
-    keepFrom(position);
-    long ringEnd = head.startPosition() + head.capacityBytes();
-    while (to < Math.min(from + buffer.capacity(), ringEnd)) {
-      long space = Math.min(from + buffer.capacity(), ringEnd) - to;
-      int count = (int) Math.min(space, head.bytesToRingEnd(to));
-      int start = (int) (to - from);
-      buffer.limit(start + count).position(start);
-      if (file.read(head.filePosition(to), buffer) < count) {
-        throw new IOException(file.path() + " is shorter than the ring's capacity");
-      }
-      buffer.clear();
-      to += count;
-    }
-  }
-
-  /// Drops the bytes before `position` and moves the rest to the beginning of the buffer.
-  private void keepFrom(long position) {
-    if (position >= from && position < to) {
-      int start = (int) (position - from);
-      int length = (int) (to - position);
-      buffer.put(0, buffer, start, length);
-      from = position;
-    } else {
-      from = position;
-      to = position;
-    }
   }
 }

@@ -1,41 +1,53 @@
 package barnabas.log.journal;
 
-import barnabas.log.cache.PagePool;
+import barnabas.log.cache.PageChain;
+import barnabas.log.cache.WriteCache;
+import barnabas.log.file.FrameHeader;
+import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogId;
-import barnabas.log.journal.FrameBuffer.Frame;
 import barnabas.world.Countdown;
+import barnabas.world.Disk;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// One loop's handle for appending to a directory's journal. Owned by that loop.
 ///
-/// The writer copies and checksums its entries. Those of one loop iteration are sent to the journal
-/// in one message at its end, and one reply arrives per journal write. The writer also tracks the
-/// segments that have entries in the journal, and has them synced when the journal needs the space.
-public final class JournalWriter {
+/// The writer copies its entries into the loop's write cache, as frames. Those of one loop
+/// iteration are sent to the journal in one message at its end, and one reply arrives per journal
+/// write. The writer also tracks the segments that have bytes in the journal, and passes reclaims
+/// on to them.
+public final class JournalWriter implements Reclaim.User {
+  private static final ByteBuffer ZEROS = ByteBuffer.allocate(JournalFormat.FRAME_ALIGNMENT);
+
   private final Receiver journal;
-  private final int entryBytesMax;
+  private final int frameBytesMax;
   private final Loop loop;
-  private final FrameBuffer buffer;
+  private final WriteCache cache;
+  private final CRC32C crc = new CRC32C();
+  private final ByteBuffer header = ByteBuffer.allocate(FrameHeader.BYTES);
   private final ArrayDeque<Frame> outstanding = new ArrayDeque<>();
-  private final Set<JournalEntry.Target> unsynced = new LinkedHashSet<>();
+  private final Set<JournalEntry.Target> targets = new LinkedHashSet<>();
   private final Set<Runnable> renewals = new LinkedHashSet<>();
   private List<Frame> gathered = new ArrayList<>();
   private @Nullable IOException failure;
-  private boolean compresses;
+  private boolean isFull;
 
-  JournalWriter(Receiver journal, JournalSettings settings, Loop loop, PagePool pool) {
+  JournalWriter(Receiver journal, JournalSettings settings, Loop loop, WriteCache cache) {
     this.journal = journal;
     this.loop = loop;
-    this.entryBytesMax = settings.entryBytesMax();
-    this.buffer = new FrameBuffer(pool);
+    this.frameBytesMax = settings.frameBytesMax();
+    this.cache = cache;
   }
 
   /// The messages that a writer sends to the journal. Callable on any loop.
@@ -46,36 +58,80 @@ public final class JournalWriter {
     /// See [JournalWriter#mark].
     void mark(JournalWriter writer, Outcome<Long> outcome);
 
-    /// The answer to [JournalWriter#syncTargets].
-    void targetsSynced();
+    /// See [JournalWriter#erase].
+    void erase(long writtenMs);
 
     void abandoned(IOException cause);
   }
 
-  /// Whether batches of that size belong into the journal; larger ones are synced in their segment.
+  /// Whether batches of that size fit into one frame.
   public boolean accepts(int bytes) {
-    return bytes <= entryBytesMax;
+    return bytes <= frameBytesMax;
   }
 
-  /// Appends an entry, whose target already has the batches.
+  /// Whether entries wait for disk space. Those that the write cache has not admitted must then be
+  /// refused.
+  public boolean isFull() {
+    return isFull;
+  }
+
+  /// Appends an entry, whose target is tracked.
   public void append(JournalEntry entry) {
     loop.requireCurrent();
-    if (!accepts(entry.bytes().remaining())) {
-      throw new IllegalArgumentException(
-          "the batch is too large for the journal: " + entry.bytes());
-    }
-    IOException cause = failure;
-    if (cause != null) {
+    if (failure instanceof IOException cause) {
       entry.failed(cause);
       return;
     }
-    Frame frame = buffer.add(entry, compresses);
-    unsynced.add(entry.target());
-    outstanding.add(frame);
     if (gathered.isEmpty()) {
       loop.atTurnEnd(this::handOver);
     }
-    gathered.add(frame);
+    int size = entry.bytes().remaining();
+    int from = 0;
+    do {
+      int length = Math.min(size - from, frameBytesMax);
+      Frame frame = encode(entry, from, length, from + length == size);
+      outstanding.add(frame);
+      gathered.add(frame);
+      entry.cached(length, frame.chainPosition + FrameHeader.BYTES);
+      from += length;
+    } while (from < size);
+  }
+
+  private Frame encode(JournalEntry entry, int from, int length, boolean isLast) {
+    ByteBuffer batches = entry.bytes();
+    int index = batches.position() + from;
+    crc.reset();
+    crc.update(batches.slice(index, length));
+    new FrameHeader(
+            (int) crc.getValue(),
+            entry.log(),
+            entry.baseOffset(),
+            entry.segmentBaseOffset(),
+            (int) (entry.endOffset() - entry.baseOffset()),
+            entry.position() + from,
+            entry.durableEnd(),
+            (from > 0 ? FrameHeader.CONTINUES : 0) | (isLast ? 0 : FrameHeader.IS_CONTINUED),
+            length)
+        .write(crc, header, 0);
+    PageChain chain = cache.chain();
+    long position = chain.align(0, JournalFormat.FRAME_ALIGNMENT);
+    int bytes = JournalFormat.frameBytes(length);
+    chain.append(header, 0, FrameHeader.BYTES);
+    chain.append(batches, index, length);
+    chain.append(ZEROS, 0, bytes - FrameHeader.BYTES - length);
+    return new Frame(entry, entry.position() + from + length, isLast, chain, position, bytes);
+  }
+
+  /// Keeps the journal's files until a target no longer needs them.
+  public void track(JournalEntry.Target target) {
+    targets.add(target);
+  }
+
+  /// Has the journal drop its copies of records that are deleted.
+  ///
+  /// @param writtenMs they were all appended by this time
+  public void erase(long writtenMs) {
+    journal.erase(writtenMs);
   }
 
   /// Records a log's durable end in the journal, so that recovery can tell acknowledged from
@@ -84,8 +140,8 @@ public final class JournalWriter {
     append(new DurableEnd(log, durableEnd));
   }
 
-  /// Runs `renewal` once, when the next reclaim begins. The entries that it appends outlast that
-  /// reclaim. The reclaim of a stop runs none, since it must leave the journal empty.
+  /// Runs `renewal` once, before the journal's start next moves. The entries that it appends
+  /// outlast that reclaim. The reclaim of a stop runs none, since it must leave the journal empty.
   public void renewAtReclaim(Runnable renewal) {
     renewals.add(renewal);
   }
@@ -94,9 +150,9 @@ public final class JournalWriter {
     renewals.remove(renewal);
   }
 
-  /// Stops tracking a target that has nothing to sync, so that its memory can be freed.
-  public void forget(JournalEntry.Target synced) {
-    unsynced.remove(synced);
+  /// Stops tracking a target that is sorted or deleted.
+  public void forget(JournalEntry.Target target) {
+    targets.remove(target);
   }
 
   /// Asks for a group number such that every entry of this writer before this call has a smaller
@@ -115,21 +171,36 @@ public final class JournalWriter {
     journal.abandoned(cause);
   }
 
-  Loop loop() {
+  @Override
+  public Loop loop() {
     return loop;
   }
 
-  /// The first `count` entries that were outstanding are durable. Entries of an abandoned journal
-  /// have failed already.
+  /// The first `count` frames that were outstanding are durable. Those of an abandoned journal have
+  /// failed already.
   ///
-  /// @param compress whether to compress the next frames
-  void durable(int count, boolean compress) {
-    compresses = compress;
+  /// @param isBusy see [JournalLoad]
+  void durable(int count, boolean isBusy) {
+    isFull = false;
+    cache.journalIsBusy(isBusy);
     for (int i = 0; i < count && failure == null; i++) {
       Frame frame = outstanding.remove();
-      buffer.releaseBefore(outstanding.peek());
-      frame.entry().durable();
+      cache.chain().release(frame.link);
+      frame.entry.durable(frame.end, frame.address, frame.endsEntry);
     }
+  }
+
+  /// Creates a file for the waiting frames in their reserved disk space.
+  void spendReserve(int bytes, Disk.Task<Boolean> creation, Outcome<Boolean> created) {
+    cache.spendReserve(
+        bytes,
+        creation,
+        Outcome.of(
+            isCreated -> {
+              isFull = !isCreated && !outstanding.isEmpty();
+              created.done(isCreated);
+            },
+            created::failed));
   }
 
   /// Fails all outstanding and future entries, because the journal has failed. Their pages are not
@@ -140,30 +211,38 @@ public final class JournalWriter {
     }
     failure = cause;
     gathered.clear();
-    unsynced.clear();
     while (!outstanding.isEmpty()) {
-      outstanding.remove().entry().failed(cause);
+      outstanding.remove().entry.failed(cause);
     }
   }
 
-  /// Syncs every segment that has entries in the journal, then notifies the journal.
-  void syncTargets(boolean renews) {
-    if (renews) {
+  @Override
+  public void reclaim(Reclaim wanted, Consumer<Reclaim.Usage> done) {
+    cache.journalIsBusy(wanted.isBusy());
+    if (wanted.movesStart()) {
       List<Runnable> due = List.copyOf(renewals);
       renewals.clear();
       due.forEach(Runnable::run);
     }
-    List<JournalEntry.Target> targets = List.copyOf(unsynced);
-    unsynced.clear();
-    Countdown left =
-        new Countdown(
-            targets.size(),
-            () -> {
-              if (failure == null) {
-                journal.targetsSynced();
-              }
-            });
-    targets.forEach(target -> target.sync(left::arrived));
+    // By a message, since a truncation drops its segments before it tracks the new ones.
+    var left = new Countdown(targets.size(), () -> loop.post(() -> report(done)));
+    List.copyOf(targets).forEach(target -> target.reclaim(wanted, left::arrived));
+  }
+
+  private void report(Consumer<Reclaim.Usage> done) {
+    if (failure != null) {
+      return;
+    }
+    cache.reclaimed();
+    var sum = new Reclaim.Usage(JournalFiles.NONE, JournalFiles.NONE, 0, 0, cache.lacksSpace());
+    for (Iterator<JournalEntry.Target> all = targets.iterator(); all.hasNext(); ) {
+      Reclaim.Usage usage = all.next().usage();
+      if (usage.segments() == 0) {
+        all.remove();
+      }
+      sum = sum.plus(usage);
+    }
+    done.accept(sum);
   }
 
   private void handOver() {

@@ -10,8 +10,8 @@ import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentExtent;
+import barnabas.log.file.SegmentFile;
 import barnabas.log.file.SegmentScan;
-import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -152,8 +152,7 @@ public final class ProducerRecovery {
 
   private void replay(ProducerReplay replay, long from, long to, SegmentExtent segment)
       throws IOException {
-    DiskFile file = folder.open(LogFiles.segment(log, segment.baseOffset()));
-    try {
+    try (SegmentFile file = SegmentFile.open(folder, log, segment.baseOffset())) {
       BlockBuilder blocks =
           new BlockBuilder(log, segment.baseOffset(), blocksBefore(from, segment));
       SegmentScan scan =
@@ -170,8 +169,6 @@ public final class ProducerRecovery {
               replay.apply(batch, scan);
             }
           });
-    } finally {
-      file.close();
     }
   }
 

@@ -9,13 +9,10 @@ import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SummaryFile;
-import barnabas.log.journal.DamagedFrame;
 import barnabas.log.journal.JournalDamage;
 import barnabas.log.journal.JournalFormat;
 import barnabas.log.journal.JournalFrame;
 import barnabas.log.journal.JournalReplay;
-import barnabas.record.RecordBatch;
-import barnabas.record.RecordBatches;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -46,7 +43,7 @@ final class DirectoryEvidence {
   private final @Nullable Map<LogId, Checkpoint.Entry> checkpoint;
   private final SummaryRecovery summaries;
   private final Map<LogId, LoadedLog> logs = new TreeMap<>();
-  private final Map<LogId, List<DamagedFrame>> damagedFrames = new TreeMap<>();
+  private final Map<LogId, List<JournalFrame>> damagedFrames = new TreeMap<>();
   private final List<LogId> futures = new ArrayList<>();
   private final List<Leftover> leftovers = new ArrayList<>();
   private final LostEnds lostEnds = new LostEnds();
@@ -109,10 +106,8 @@ final class DirectoryEvidence {
     log.durableEnd = Math.max(log.durableEnd, frame.durableEnd());
     // A frame that leaves no gap is durable with all that precedes it, so it may have been
     // acknowledged although no later frame says so.
-    if (frame.baseOffset() <= log.durableEnd && !frame.mayBeRemainder()) {
-      for (RecordBatch batch : RecordBatches.in(payload.duplicate())) {
-        log.durableEnd = Math.max(log.durableEnd, batch.nextOffset());
-      }
+    if (frame.baseOffset() <= log.durableEnd && frame.endsAppend()) {
+      log.durableEnd = Math.max(log.durableEnd, frame.endOffset());
     }
     return frame.segmentBaseOffset() > log.point.segmentBase()
         || (frame.segmentBaseOffset() == log.point.segmentBase()
@@ -126,8 +121,8 @@ final class DirectoryEvidence {
       logger.error("the journal is damaged: {}", damage.message());
       if (!markedClean || !journal.clean()) {
         lostEnds.add(Loss.END, damage);
-        for (DamagedFrame frame : damage.frames()) {
-          damagedFrames.computeIfAbsent(frame.header().log(), _ -> new ArrayList<>()).add(frame);
+        for (JournalFrame frame : damage.frames()) {
+          damagedFrames.computeIfAbsent(frame.log(), _ -> new ArrayList<>()).add(frame);
         }
       }
     }
@@ -142,7 +137,7 @@ final class DirectoryEvidence {
   /// See [DirectoryRecovery.Paused#resume].
   void keepOffsetsOf(Predicate<LogId> keepsOffsets) {
     damagedFrames.keySet().removeIf(keepsOffsets.negate());
-    damagedFrames.values().forEach(all -> all.forEach(each -> summaries.lose(each.header())));
+    damagedFrames.values().forEach(all -> all.forEach(each -> summaries.lose(each)));
   }
 
   /// Adds a log that turns out to need a recovery, although its slot in `summaries` marks it as
@@ -161,8 +156,8 @@ final class DirectoryEvidence {
   /// @param names the file names in the log's folder
   LogEvidence of(LogId log, List<String> names) {
     LoadedLog loaded = Objects.requireNonNull(logs.get(log));
-    List<DamagedFrame> damaged = new ArrayList<>(damagedFrames.getOrDefault(log, List.of()));
-    damaged.removeIf(frame -> frame.header().group() < loaded.journalFloor);
+    List<JournalFrame> damaged = new ArrayList<>(damagedFrames.getOrDefault(log, List.of()));
+    damaged.removeIf(frame -> frame.group() < loaded.journalFloor);
     var journal = new LogEvidence.Journal(loaded.durableEnd, damaged);
     return new LogEvidence(loaded.sources, directory, journal, LogListing.of(names));
   }
@@ -203,7 +198,7 @@ final class DirectoryEvidence {
     return checkpointUnfinished || (checkpoint == null && hadCheckpoint);
   }
 
-  /// The highest journal floor of all logs. A new ring must number its groups above it.
+  /// The highest journal floor of all logs. A new journal must number its groups above it.
   long highestFloor() {
     long highest = summaries.highestFloor();
     for (LoadedLog log : logs.values()) {

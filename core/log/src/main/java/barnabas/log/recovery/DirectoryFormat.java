@@ -4,7 +4,6 @@ import barnabas.log.file.Checkpoint;
 import barnabas.log.journal.JournalFormat;
 import barnabas.log.journal.JournalHeader;
 import barnabas.log.journal.JournalHeaders;
-import barnabas.log.journal.JournalRing;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
@@ -52,7 +51,7 @@ public final class DirectoryFormat {
         return false;
       }
       ByteBuffer sector = Folder.alignedBuffer(Folder.SECTOR_BYTES);
-      JournalRing.writeHead(ring, sector, newest.upgraded());
+      newest.upgraded().write(ring, sector);
       return true;
     } finally {
       ring.close();

@@ -10,7 +10,7 @@ import barnabas.log.file.SummaryFile;
 import barnabas.log.journal.JournalFrame;
 import barnabas.log.journal.JournalReplay;
 import barnabas.log.journal.JournalSettings;
-import barnabas.log.journal.ReplayedRing;
+import barnabas.log.journal.ReplayedJournal;
 import barnabas.world.Folder;
 import barnabas.world.SharedSync;
 import java.io.IOException;
@@ -54,7 +54,7 @@ public final class DirectoryRecovery {
   /// @param checkpointed the logs that may have an entry in the stored checkpoint
   /// @param slots the slots of the summaries by their number; null where one is free
   public record Recovered(
-      ReplayedRing journal,
+      ReplayedJournal journal,
       boolean clean,
       Map<LogId, RecoveredLog> logs,
       List<LogId> futures,
@@ -93,6 +93,7 @@ public final class DirectoryRecovery {
     JournalReplay journal = JournalReplay.open(folder, settings, 1 + floor);
     var writes = new ReplayedWrites(folder);
     journal.forEach((frame, payload) -> replay(evidence, writes, frame, payload));
+    journal.sync();
     writes.finish();
     evidence.journalEnded(journal);
     Paused rest =
@@ -117,14 +118,13 @@ public final class DirectoryRecovery {
     LogTasks.deleteFolder(folder, name);
   }
 
-  /// The journal may be hundreds of megabytes, so a single pass both collects the evidence and
-  /// writes the batches to their segments.
+  /// The journal may be hundreds of megabytes, so a single pass both collects the evidence and adds
+  /// the batches to their segments.
   private static void replay(
       DirectoryEvidence evidence, ReplayedWrites writes, JournalFrame frame, ByteBuffer payload)
       throws IOException {
-    if (evidence.add(frame, payload)) {
-      String segment = LogFiles.segment(frame.log(), frame.segmentBaseOffset());
-      writes.write(segment, frame.position(), payload);
+    if (evidence.add(frame, payload) && frame.length() > 0) {
+      writes.add(frame, payload);
     }
   }
 

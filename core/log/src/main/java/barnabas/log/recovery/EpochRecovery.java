@@ -6,14 +6,13 @@ import barnabas.log.file.Checkpoint;
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochFile;
 import barnabas.log.file.EpochHistory;
-import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentExtent;
+import barnabas.log.file.SegmentFile;
 import barnabas.log.file.SegmentScan;
 import barnabas.log.producer.ProducerStates;
-import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -103,8 +102,7 @@ final class EpochRecovery {
   }
 
   private void scan(SegmentExtent segment, SegmentEpochs epochs) throws IOException {
-    DiskFile file = folder.open(LogFiles.segment(log, segment.baseOffset()));
-    try {
+    try (SegmentFile file = SegmentFile.open(folder, log, segment.baseOffset())) {
       BlockBuilder blocks = new BlockBuilder(log, segment.baseOffset(), new BlockTable());
       var scan = new SegmentScan(file, segment.baseOffset(), segment.size(), blocks, epochs);
       scan.run(
@@ -121,8 +119,6 @@ final class EpochRecovery {
       if (!damages.isEmpty() && damages.getLast().toOffset() > epochs.knownUpTo()) {
         missed = damages.getLast();
       }
-    } finally {
-      file.close();
     }
   }
 }

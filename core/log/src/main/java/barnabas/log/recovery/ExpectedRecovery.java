@@ -42,7 +42,7 @@ public record ExpectedRecovery(
       losses.add("the acknowledged end may have been later");
     }
     if (!evidence.journal().damagedFrames().isEmpty()) {
-      long first = evidence.journal().damagedFrames().getFirst().header().baseOffset();
+      long first = evidence.journal().damagedFrames().getFirst().baseOffset();
       losses.add("the journal is damaged at offset " + first);
     } else if (journalLoss.apply(plan.acknowledgedEnd()) == Loss.END) {
       losses.add("the journal is damaged or missing, so the newest records may be lost");
@@ -99,6 +99,7 @@ public record ExpectedRecovery(
     String verb =
         switch (repair.action()) {
           case MARK_PRODUCERS_UNKNOWN -> "check ";
+          case DISTRUST_SORTED -> "cut the newly sorted bytes of ";
           case STORE_FACTS -> "write ";
           case CONFIRM_FACTS, SYNC_CUT -> "sync ";
           case DELETE_UNFINISHED, DELETE_BLOCKS, DELETE_SEGMENT, DELETE_MARKER, DELETE_SNAPSHOT ->

@@ -97,6 +97,7 @@ public record LogCreation(LogId log, long journalFloor, ByteBuffer batches) {
         log,
         facts,
         List.of(new SegmentExtent(0, 0, 0)),
+        List.of(),
         0,
         new Checkpoint.Entry(0, 0, facts.cut(), false),
         new EpochHistory(List.of()),

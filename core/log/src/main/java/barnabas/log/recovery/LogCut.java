@@ -7,8 +7,9 @@ import barnabas.log.file.LogId;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
-import barnabas.world.DiskFile;
+import barnabas.log.file.SegmentFile;
 import barnabas.world.Folder;
+import barnabas.world.SharedSync;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,14 +56,11 @@ public record LogCut(
       folder.sync(log.folderName());
     }
     BlockFile.cutAt(folder, log, point.segmentBase(), point.position());
-    DiskFile file = folder.open(LogFiles.segment(log, point.segmentBase()));
-    try {
+    try (SegmentFile file = SegmentFile.open(folder, log, point.segmentBase())) {
       if (file.size() > point.position()) {
-        file.resize(point.position());
+        file.truncate(point.position());
       }
-      file.sync();
-    } finally {
-      file.close();
+      file.sync(SharedSync.immediate(folder));
     }
     folder.sync(log.folderName());
     return after;
@@ -74,11 +72,8 @@ public record LogCut(
   }
 
   private void sync(Folder folder, long base) throws IOException {
-    DiskFile file = folder.open(LogFiles.segment(log, base));
-    try {
-      file.sync();
-    } finally {
-      file.close();
+    try (SegmentFile file = SegmentFile.open(folder, log, base)) {
+      file.sync(SharedSync.immediate(folder));
     }
   }
 }

@@ -1,7 +1,7 @@
 package barnabas.log.recovery;
 
 import barnabas.log.file.Checkpoint;
-import barnabas.log.journal.DamagedFrame;
+import barnabas.log.journal.JournalFrame;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,7 @@ record LogEvidence(LogSources sources, Directory directory, Journal journal, Log
   ///   journal does not say
   /// @param damagedFrames synced frames that are unreadable, and whose offsets must not be assigned
   ///   again; in their order
-  record Journal(long durableEnd, List<DamagedFrame> damagedFrames) {
+  record Journal(long durableEnd, List<JournalFrame> damagedFrames) {
     static final Journal EMPTY = new Journal(0, List.of());
   }
 

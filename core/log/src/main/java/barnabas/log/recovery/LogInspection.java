@@ -21,7 +21,6 @@ import barnabas.log.journal.JournalReplay;
 import barnabas.log.producer.ProducerFiles;
 import barnabas.record.BatchHeader;
 import barnabas.record.RecordSource;
-import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -76,7 +75,7 @@ public final class LogInspection {
     }
     var segments = new ArrayList<SegmentFile>();
     for (long base : bases) {
-      long bytes = size(LogFiles.segment(log, base));
+      long bytes = barnabas.log.file.SegmentFile.sizeOf(folder, log, base);
       segments.add(new SegmentFile(base, bytes, next(bases, base)));
     }
     return segments;
@@ -226,15 +225,12 @@ public final class LogInspection {
     BlockTable table = BlockFile.read(folder, log, segment.baseOffset(), segment.bytes());
     var damages = new ArrayList<Damage>();
     long batches = 0;
-    DiskFile file = folder.open(LogFiles.segment(log, segment.baseOffset()));
-    try {
+    try (var file = barnabas.log.file.SegmentFile.open(folder, log, segment.baseOffset())) {
       var blocks = new BlockCheck(file, log, segment.baseOffset(), epochs(log).history());
       for (BlockCheck.Found found : blocks.all(BlockCheck.Block.from(table, 0, table.count()))) {
         damages.addAll(found.damages());
         batches += found.batches().count();
       }
-    } finally {
-      file.close();
     }
     var open = new Tally();
     long end = scan(log, segment, new BlockBuilder(log, segment.baseOffset(), table), open);
@@ -248,8 +244,7 @@ public final class LogInspection {
   private long scan(LogId log, SegmentFile segment, BlockBuilder blocks, Visitor visitor)
       throws IOException {
     int size = (int) Math.min(segment.bytes(), Integer.MAX_VALUE);
-    DiskFile file = folder.open(LogFiles.segment(log, segment.baseOffset()));
-    try {
+    try (var file = barnabas.log.file.SegmentFile.open(folder, log, segment.baseOffset())) {
       var scan = new SegmentScan(file, segment.baseOffset(), size, blocks, epochs(log));
       scan.run(
           segment.nextBase(),
@@ -266,8 +261,6 @@ public final class LogInspection {
         visitor.torn(blocks.endPosition(), left);
       }
       return scan.endOffset();
-    } finally {
-      file.close();
     }
   }
 

@@ -14,12 +14,14 @@ import java.util.TreeSet;
 ///
 /// @param segments the base offsets of the `.log` files
 /// @param blockFiles the base offsets of the `.blocks` files
+/// @param extentFiles the base offsets of the `.extents` files
 /// @param snapshots the offsets of the `.producers` files
 /// @param unfinished the names of files whose writing was interrupted
 /// @param others all remaining names
 record LogListing(
     NavigableSet<Long> segments,
     NavigableSet<Long> blockFiles,
+    NavigableSet<Long> extentFiles,
     NavigableSet<Long> snapshots,
     List<String> unfinished,
     List<String> others) {
@@ -30,6 +32,7 @@ record LogListing(
             new TreeSet<>(),
             new TreeSet<>(),
             new TreeSet<>(),
+            new TreeSet<>(),
             new ArrayList<>(),
             new ArrayList<>());
     for (String name : names) {
@@ -37,6 +40,8 @@ record LogListing(
         files.segments.add(LogFiles.segmentBase(name));
       } else if (LogFiles.blocksBase(name) >= 0) {
         files.blockFiles.add(LogFiles.blocksBase(name));
+      } else if (LogFiles.extentsBase(name) >= 0) {
+        files.extentFiles.add(LogFiles.extentsBase(name));
       } else if (LogFiles.producersOffset(name) >= 0) {
         files.snapshots.add(LogFiles.producersOffset(name));
       } else if (name.endsWith(ChecksummedFile.UNFINISHED) && !name.equals(LogRestart.MARKER)) {

@@ -1,5 +1,6 @@
 package barnabas.log.recovery;
 
+import barnabas.log.file.Backlog;
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.CompactedFile;
 import barnabas.log.file.Damage;
@@ -13,6 +14,7 @@ import barnabas.log.file.LogTasks;
 import barnabas.log.file.PurgedFile;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentExtent;
+import barnabas.log.file.SegmentFile;
 import barnabas.log.file.SegmentSwap;
 import barnabas.log.producer.ProducerFiles;
 import barnabas.log.producer.ProducerRecovery;
@@ -21,7 +23,6 @@ import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
 import barnabas.log.recovery.RecoveryPlan.Producers;
 import barnabas.log.recovery.RecoveryPlan.Repair;
-import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;
 import barnabas.world.SharedSync;
@@ -140,6 +141,7 @@ public final class LogRecovery {
         log,
         facts,
         segments.extents(),
+        backlogs(),
         end.offset(),
         nextEntry(end, epochs, producers)
             .withStartOffset(facts.startOffset())
@@ -183,7 +185,13 @@ public final class LogRecovery {
         plan.facts().store(folder, log);
         folder.sync(log.folderName());
       }
-      case SYNC_CUT -> syncCut(path, plan.facts().cut().position());
+      case DISTRUST_SORTED -> {
+        try (SegmentFile file =
+            SegmentFile.open(folder, log, LogFiles.segmentBase(repair.file()))) {
+          file.distrustSorted();
+        }
+      }
+      case SYNC_CUT -> syncCut(plan.facts().cut());
       case DELETE_SEGMENT -> segments.delete(LogFiles.segmentBase(repair.file()));
       case DELETE_MARKER -> {
         folder.sync(log.folderName());
@@ -195,16 +203,30 @@ public final class LogRecovery {
 
   /// Repeats and syncs a segment's truncation, if the file ends at `position`. A file of another
   /// size has new batches after the cut, or was not truncated at all. The scan syncs such a file.
-  private void syncCut(String path, int position) throws IOException {
-    DiskFile file = folder.open(path);
-    try {
-      if (file.size() == position) {
-        file.resize(position);
-        file.sync();
+  private void syncCut(RecoveryPoint cut) throws IOException {
+    try (SegmentFile file = SegmentFile.open(folder, log, cut.segmentBase())) {
+      if (file.size() == cut.position()) {
+        file.truncate(cut.position());
+        file.sync(SharedSync.immediate(folder));
       }
-    } finally {
-      file.close();
     }
+  }
+
+  /// The unsorted parts of the recovered segments. An index that names none is deleted.
+  private List<Backlog> backlogs() throws IOException {
+    List<Backlog> all = new ArrayList<>();
+    for (SegmentExtent each : segments.extents()) {
+      if (evidence.files().extentFiles().contains(each.baseOffset())) {
+        try (SegmentFile file = SegmentFile.open(folder, log, each.baseOffset())) {
+          if (file.backlog() instanceof Backlog backlog && backlog.position() < each.size()) {
+            all.add(backlog);
+          } else {
+            file.deleteExtents();
+          }
+        }
+      }
+    }
+    return all;
   }
 
   private ProducerStates producersAtPoint(ProducerRecovery recovery, List<SegmentExtent> trusted)

@@ -12,10 +12,10 @@ import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentExtent;
+import barnabas.log.file.SegmentFile;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
 import barnabas.record.BatchHeader;
-import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;
 import java.io.IOException;
@@ -95,19 +95,16 @@ public final class LogTruncation implements LogRebuild {
     if (offset <= base) {
       return RecoveryPoint.start(offset);
     }
-    DiskFile file = folder.open(LogFiles.segment(log, base));
-    try {
+    try (SegmentFile file = SegmentFile.open(folder, log, base)) {
       // Appends that failed on a full disk count towards the segment's size, but are not in its
       // file.
-      int size = (int) Math.min(holding.size(), file.size());
+      int size = Math.min(holding.size(), file.size());
       BlockTable known = BlockFile.read(folder, log, base, size);
       int block = known.holding((int) Math.min(offset - base, Integer.MAX_VALUE));
       return walk(
           new FileWindow(file, size),
           size,
           new RecoveryPoint(base, known.position(block), base + known.offsetDelta(block)));
-    } finally {
-      file.close();
     }
   }
 

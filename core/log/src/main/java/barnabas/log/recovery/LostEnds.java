@@ -28,7 +28,7 @@ public final class LostEnds {
   }
 
   void add(Loss loss, JournalDamage damage) {
-    damage.frames().forEach(frame -> add(loss, frame.header().log(), frame.header().baseOffset()));
+    damage.frames().forEach(frame -> add(loss, frame.log(), frame.baseOffset()));
     if (!damage.allNamed()) {
       addToAll(loss);
     }

@@ -3,7 +3,7 @@ package barnabas.log.recovery;
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogMetadata;
-import barnabas.log.file.LogTasks;
+import barnabas.log.file.SegmentFile;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.file.SummaryFile.Slot;
 import barnabas.world.Folder;
@@ -45,7 +45,7 @@ record OutdatedSlots(Folder folder) {
     for (String name : folder.list(slot.log().folderName())) {
       long base = LogFiles.segmentBase(name);
       if (base >= 0) {
-        bytes += LogTasks.sizeOf(folder, LogFiles.segment(slot.log(), base));
+        bytes += SegmentFile.sizeOf(folder, slot.log(), base);
         lastBase = Math.max(lastBase, base);
       }
     }

@@ -1,19 +1,24 @@
 package barnabas.log.recovery;
 
+import barnabas.log.file.Backlog;
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.SegmentExtent;
+import barnabas.log.file.SegmentFile;
 import barnabas.log.producer.ProducerStates;
+import barnabas.world.Folder;
 import barnabas.world.Invariant;
+import java.io.IOException;
 import java.util.List;
 
 /// The state of a log as recovered from its files, at startup or after a truncation. Passed from
 /// the disk task to the owning loop.
 ///
 /// @param segments oldest first, at least one; appends go to the last one
+/// @param backlogs the parts of those that are not sorted
 /// @param endOffset the offset that the next record gets
 /// @param checkpoint its entry for the next checkpoint
 /// @param damages committed records that are not readable
@@ -22,6 +27,7 @@ public record RecoveredLog(
     LogId log,
     LogMetadata facts,
     List<SegmentExtent> segments,
+    List<Backlog> backlogs,
     long endOffset,
     Checkpoint.Entry checkpoint,
     EpochHistory epochs,
@@ -39,6 +45,26 @@ public record RecoveredLog(
         facts.startOffset(),
         "a checkpoint must have its log's start offset",
         log);
+  }
+
+  /// Sorts all its segments. Runs in a disk task.
+  public RecoveredLog sort(Folder folder) throws IOException {
+    for (Backlog each : backlogs) {
+      try (SegmentFile file = SegmentFile.open(folder, log, each.segmentBase())) {
+        file.sort();
+      }
+    }
+    return new RecoveredLog(
+        log,
+        facts,
+        segments,
+        List.of(),
+        endOffset,
+        checkpoint,
+        epochs,
+        producers,
+        damages,
+        purgedOffset);
   }
 
   /// Whether records that were synced are missing at its end.

@@ -144,6 +144,13 @@ final class RecoveryDecision {
         repairs.add(new Repair(Action.DELETE_BLOCKS, LogFiles.blocksName(base)));
       }
     }
+    for (long base : files.extentFiles()) {
+      if (!files.segments().contains(base)) {
+        repairs.add(new Repair(Action.DELETE_BLOCKS, LogFiles.extentsName(base)));
+      } else if (!evidence.directory().cleanStop()) {
+        repairs.add(new Repair(Action.DISTRUST_SORTED, LogFiles.segmentName(base)));
+      }
+    }
     if (facts.startOffset() > storedStart(evidence)) {
       repairs.add(new Repair(Action.MARK_PRODUCERS_UNKNOWN, ProducerFiles.DELETED));
     }

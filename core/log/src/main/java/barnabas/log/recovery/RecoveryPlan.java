@@ -59,8 +59,11 @@ record RecoveryPlan(
     CONFIRM_FACTS,
     /// Deletes a file whose writing was interrupted.
     DELETE_UNFINISHED,
-    /// Deletes a `.blocks` file whose segment is gone.
+    /// Deletes a `.blocks` or `.extents` file whose segment is gone.
     DELETE_BLOCKS,
+    /// Cuts the bytes from a segment's file that the journal still has, since they may not be
+    /// synced.
+    DISTRUST_SORTED,
     /// Notes in `deleted-producers` that the producers before the start offset are unknown, unless
     /// that file is current.
     MARK_PRODUCERS_UNKNOWN,

@@ -12,10 +12,10 @@ import barnabas.log.file.LogTasks;
 import barnabas.log.file.RecoveryPoint;
 import barnabas.log.file.SegmentEpochs;
 import barnabas.log.file.SegmentExtent;
+import barnabas.log.file.SegmentFile;
 import barnabas.log.file.SegmentScan;
-import barnabas.log.journal.DamagedFrame;
+import barnabas.log.journal.JournalFrame;
 import barnabas.log.producer.ProducerReplay;
-import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;
 import barnabas.world.SharedSync;
@@ -109,7 +109,7 @@ final class SegmentRecovery {
   ///
   /// @param damagedFrames see [LogEvidence.Journal]
   RecoveryPoint scan(
-      EpochHistory epochs, ProducerReplay producers, List<DamagedFrame> damagedFrames)
+      EpochHistory epochs, ProducerReplay producers, List<JournalFrame> damagedFrames)
       throws IOException {
     extents.addAll(closedBeforePoint());
     if (!extents.isEmpty() && !bases.contains(point.segmentBase())) {
@@ -175,16 +175,13 @@ final class SegmentRecovery {
   private SegmentExtent measured(SegmentExtent segment, EpochHistory epochs) throws IOException {
     long base = segment.baseOffset();
     var blocks = new BlockBuilder(log, base, BlockFile.read(folder, log, base, segment.size()));
-    DiskFile file = folder.open(LogFiles.segment(log, base));
-    try {
+    try (SegmentFile file = SegmentFile.open(folder, log, base)) {
       var known = new SegmentEpochs(folder, log, epochs, point.offset());
       var scan = new SegmentScan(file, base, segment.size(), blocks, known);
       scan.run(segment.nextOffset(), _ -> {});
       // A later end would overlap the segment with which the log continues.
       long end = Math.min(scan.endOffset(), segment.nextOffset());
       return new SegmentExtent(base, segment.size(), end);
-    } finally {
-      file.close();
     }
   }
 
@@ -200,11 +197,8 @@ final class SegmentRecovery {
   }
 
   private boolean hasValidBatch(long base) throws IOException {
-    DiskFile file = folder.open(LogFiles.segment(log, base));
-    try {
+    try (SegmentFile file = SegmentFile.open(folder, log, base)) {
       return new FileWindow(file, sizeOf(base)).next(-1, base, Long.MAX_VALUE) >= 0;
-    } finally {
-      file.close();
     }
   }
 
@@ -215,17 +209,14 @@ final class SegmentRecovery {
     if (holdsPoint && size == point.position()) {
       return new SegmentExtent(base, size, point.offset());
     }
-    DiskFile file = folder.open(LogFiles.segment(log, base));
-    try {
+    try (SegmentFile file = SegmentFile.open(folder, log, base)) {
       return scanFile(
           file, base, holdsPoint ? Math.min(point.position(), size) : 0, epochs, producers);
-    } finally {
-      file.close();
     }
   }
 
   private SegmentExtent scanFile(
-      DiskFile file, long base, int trustedBytes, EpochHistory epochs, ProducerReplay producers)
+      SegmentFile file, long base, int trustedBytes, EpochHistory epochs, ProducerReplay producers)
       throws IOException {
     int size = sizeOf(base);
     BlockTable table = BlockFile.read(folder, log, base, trustedBytes);
@@ -247,13 +238,13 @@ final class SegmentRecovery {
       return new SegmentExtent(base, size, syncedOffset);
     }
     truncate(file, size, scan);
-    LogTasks.writeAgain(file, trustedBytes, blocks.endPosition());
-    syncs.add(file);
+    file.writeAgain(trustedBytes, blocks.endPosition());
+    file.sync(syncs);
     newBlocks.add(new NewBlocks(base, table.storedCount(), BlockFile.unstored(log, base, table)));
     return new SegmentExtent(base, blocks.endPosition(), base + blocks.endDelta());
   }
 
-  private void truncate(DiskFile file, int size, SegmentScan scan) throws IOException {
+  private void truncate(SegmentFile file, int size, SegmentScan scan) throws IOException {
     boolean complete = scan.endOffset() >= plan.acknowledgedEnd();
     int retained = scan.retainedBytes(plan.acknowledgedEnd());
     if (retained < size) {
@@ -263,17 +254,17 @@ final class SegmentRecovery {
     // The file is resized even if its size stays the same, since an earlier recovery may have
     // failed to sync its truncation.
     if (retained < size || complete) {
-      file.resize(retained);
+      file.truncate(retained);
     }
   }
 
   /// The end of the offsets that producers may have been told. These are the acknowledged offsets,
   /// and the offsets in damaged journal frames that follow the last valid batch.
-  private long assignedEnd(List<DamagedFrame> damagedFrames) {
+  private long assignedEnd(List<JournalFrame> damagedFrames) {
     long assigned = plan.acknowledgedEnd();
     long end = Math.max(assigned, extents.isEmpty() ? 0 : extents.getLast().nextOffset());
-    for (DamagedFrame frame : damagedFrames) {
-      assigned = frame.header().baseOffset() >= end ? frame.endOffset() : assigned;
+    for (JournalFrame frame : damagedFrames) {
+      assigned = frame.baseOffset() >= end ? frame.endOffset() : assigned;
     }
     return assigned;
   }
@@ -302,8 +293,7 @@ final class SegmentRecovery {
   private int sizeOf(long base) throws IOException {
     Integer size = sizes.get(base);
     if (size == null) {
-      long bytes = LogTasks.sizeOf(folder, LogFiles.segment(log, base));
-      size = (int) Math.min(bytes, Integer.MAX_VALUE);
+      size = SegmentFile.sizeOf(folder, log, base);
       sizes.put(base, size);
     }
     return size;

@@ -218,7 +218,7 @@ final class SummaryRecovery {
       payload.get(bytes);
       frames
           .computeIfAbsent(number, _ -> new ArrayList<>(1))
-          .add(new Frame((int) frame.position(), bytes, frame.durableEnd()));
+          .add(new Frame(frame.position(), bytes, frame.durableEnd()));
     }
   }
 

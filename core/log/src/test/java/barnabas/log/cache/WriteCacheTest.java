@@ -15,7 +15,6 @@ import barnabas.sim.ports.DiskFaults.Operation;
 import barnabas.sim.ports.SimTuning;
 import barnabas.wire.Payload;
 import barnabas.world.FileSlice;
-import barnabas.world.Folder;
 import barnabas.world.Outcome;
 import barnabas.world.ResourceExhaustion;
 import java.io.IOException;
@@ -34,6 +33,7 @@ final class WriteCacheTest {
 
   WriteCacheTest() {
     w.cache = new CacheSettings(CACHE_BYTES, 16 << 10, FLUSH_BYTES);
+    w.journal = w.journal.withBusyShare(2);
     w.start();
     w.create(LogWorld.LOG);
     w.appendSynced("first");
@@ -51,28 +51,26 @@ final class WriteCacheTest {
   }
 
   @Test
-  void aSegmentIsWrittenInLargeAlignedPiecesWithoutSyncs() {
-    appendAll(100, 3_000);
+  void aLightLoadIsSortedFromMemoryInLargePieces() {
+    List<Operation> reads = new ArrayList<>();
+    w.cache = w.cache.withBytesMax(2 << 20);
+    w.restart();
+    w.medium()
+        .faults(
+            each -> {
+              if (each.kind() == Kind.READ) {
+                reads.add(each);
+              }
+              return watch(each);
+            });
+
+    appendAll(400, 3_000);
 
     assertThat(segmentOperations)
-        .hasSizeBetween(8, 9)
-        .allMatch(write -> write.kind() == Kind.WRITE && write.length() >= FLUSH_BYTES)
-        .allMatch(write -> (write.position() | write.length()) % Folder.SECTOR_BYTES == 0);
-  }
-
-  /// Full tails that go to the page cache are synced at once, and direct writes are not.
-  @Test
-  void thePageCacheIsUsedUpToARate() {
-    w.cache = w.cache.withPageCacheRate(100_000);
-    w.restart();
-
-    appendAtRate(60_000);
-    assertThat(segmentOperations.getLast().kind()).isEqualTo(Kind.SYNC);
-    appendAtRate(150_000);
-    segmentOperations.clear();
-    appendAll(12, 3_000);
-
-    assertThat(segmentOperations).isNotEmpty().allMatch(write -> write.kind() == Kind.WRITE);
+        .filteredOn(WriteCacheTest::isSegmentWrite)
+        .hasSizeBetween(2, 3)
+        .allMatch(write -> write.length() >= 300_000);
+    assertThat(reads).isEmpty();
   }
 
   @Test
@@ -113,7 +111,10 @@ final class WriteCacheTest {
 
   @Test
   void aReadThatBeginsInTheFileContinuesInMemory() {
-    appendAll(15, 3_000);
+    appendAll(12, 3_000);
+    w.checkpoint();
+    w.world.runFor(20_000);
+    appendAll(3, 3_000);
 
     Payload payload = take(0);
 
@@ -136,7 +137,7 @@ final class WriteCacheTest {
 
   @Test
   void appendsWaitWhileTheCacheIsFull() {
-    w.medium().faults(op -> isSegmentWrite(op) ? new DiskFaults.Slow(5_000_000_000L) : Fault.NONE);
+    w.medium().faults(DiskFaults.always(new DiskFaults.Slow(5_000_000_000L), Kind.DURABLE_WRITE));
 
     for (int i = 1; i <= 150; i++) {
       w.append(LogWorld.value(i, 3_000));
@@ -268,7 +269,7 @@ final class WriteCacheTest {
 
   @Test
   void appendsAreRefusedAfterTheCacheHasBeenBlockedForLong() {
-    w.medium().faults(op -> isSegmentWrite(op) ? new DiskFaults.Slow(60_000_000_000L) : Fault.NONE);
+    w.medium().faults(DiskFaults.always(new DiskFaults.Slow(60_000_000_000L), Kind.DURABLE_WRITE));
     for (int i = 1; i <= 150; i++) {
       w.append(LogWorld.value(i, 3_000));
     }
@@ -292,13 +293,6 @@ final class WriteCacheTest {
     w.stop();
 
     assertThat(w.medium().exists(LogFiles.RESERVE)).isFalse();
-  }
-
-  /// For five seconds.
-  private void appendAtRate(int bytesPerSecond) {
-    for (int i = 0; i < 50; i++) {
-      appendAll(bytesPerSecond / 30_000, 3_000);
-    }
   }
 
   private void appendAll(int count, int valueBytes) {

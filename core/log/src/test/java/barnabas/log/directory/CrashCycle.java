@@ -106,6 +106,8 @@ final class CrashCycle {
                     || path.endsWith(".swap")
                     || path.contains("repair")
                     || path.contains(LogFiles.DELETED_SUFFIX)
+                    || path.endsWith(".extents")
+                        && !files.contains(path.replace(".extents", ".log"))
                     || path.endsWith(".blocks") && !files.contains(path.replace(".blocks", ".log")))
         .toList();
   }

@@ -1,6 +1,7 @@
 package barnabas.log.directory;
 
 import barnabas.log.file.Checkpoint;
+import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogFiles;
 import barnabas.log.journal.JournalFormat;
 import barnabas.record.RecordBatch;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
 final class CrashDamage {
 
   private static final String SEGMENT = ".log";
+  private static final String EXTENTS = ".extents";
 
   private final CrashRig rig;
   private final SimMedium medium;
@@ -38,7 +40,10 @@ final class CrashDamage {
     Map<String, List<String>> kinds = new TreeMap<>();
     for (String path : CrashCycle.files(rig)) {
       int dot = path.lastIndexOf('.');
-      String kind = dot > path.indexOf('/') + 23 ? path.substring(dot) : name(path);
+      String kind =
+          isOfJournal(path)
+              ? JournalFiles.FOLDER
+              : dot > path.indexOf('/') + 23 ? path.substring(dot) : name(path);
       kinds.computeIfAbsent(kind, _ -> new ArrayList<>()).add(path);
     }
     if (!kinds.isEmpty()) {
@@ -66,12 +71,12 @@ final class CrashDamage {
     }
     boolean flip = random.chance(70);
     long position = flip ? flipPosition(path, size) : random.upTo(size - 1);
-    if (position == size) {
-      // An earlier cut has left only the ring's headers, and no start has extended the ring since.
-      return;
-    }
-    if (path.equals(JournalFormat.FILE) && !flip) {
-      position = Math.max(position, JournalFormat.HEADS_BYTES);
+    if (path.equals(JournalFormat.FILE) && position < JournalFormat.HEADS_BYTES) {
+      // Two damaged heads are refused: what the journal holds can't be told.
+      if (!flip || rig.headDamaged) {
+        return;
+      }
+      rig.headDamaged = true;
     }
     if (isFacts(path) && !flip && owner(path).truncated) {
       // A truncation that no copy tells of is forgotten; the first copy stays.
@@ -96,15 +101,7 @@ final class CrashDamage {
         return Math.min(size - 1, batch + random.nextInt(RecordBatch.BEFORE_CRC_BYTES + 4));
       }
     }
-    if (!path.equals(JournalFormat.FILE)) {
-      return random.upTo(size - 1);
-    }
-    // Two damaged heads are refused: what the ring holds can't be told.
-    boolean head = !rig.headDamaged && random.chance(20);
-    rig.headDamaged |= head;
-    return head
-        ? random.nextInt(JournalFormat.HEADS_BYTES)
-        : JournalFormat.HEADS_BYTES + random.upTo(size - 1 - JournalFormat.HEADS_BYTES);
+    return random.upTo(size - 1);
   }
 
   private List<Long> batchPositions(String path) {
@@ -121,7 +118,8 @@ final class CrashDamage {
     return positions;
   }
 
-  private void note(String path, boolean flip) {
+  private void note(String damaged, boolean flip) {
+    String path = damaged.replace(EXTENTS, SEGMENT);
     boolean unclean = end != CrashCycle.End.STOP;
     if (path.endsWith(SEGMENT)) {
       CrashLog model = owner(path);
@@ -136,25 +134,30 @@ final class CrashDamage {
         // A torn end with a sound batch behind it counts as damaged.
         rig.logs.forEach(model -> model.harm(model.acknowledged, Long.MAX_VALUE));
       }
-    } else if (path.equals(JournalFormat.FILE) && unclean && rig.powerFails) {
+    } else if (isOfJournal(path) && unclean && rig.powerFails) {
       rig.logs.forEach(model -> model.harm(0, Long.MAX_VALUE));
       rig.logs.forEach(model -> model.endMayBeLost = true);
-    } else if (path.equals(JournalFormat.FILE) && unclean) {
-      rig.logs.forEach(this::harmUnflushed);
+    } else if (isOfJournal(path)) {
+      rig.logs.forEach(model -> harmUnsorted(model, unclean));
     }
   }
 
-  /// The journal has the only copy of the batches that are missing in their segments.
-  private void harmUnflushed(CrashLog model) {
+  /// The journal has the only copy of the batches that are missing in their segments' files. After
+  /// a crash, a file whose extents still exist is trusted only as far as the journal has freed
+  /// them.
+  private void harmUnsorted(CrashLog model, boolean unclean) {
     for (String path : CrashCycle.files(rig)) {
       if (path.startsWith(model.id.folderName() + '/') && path.endsWith(SEGMENT)) {
-        long left = sizeOf(path);
+        long left =
+            unclean && CrashCycle.files(rig).contains(path.replace(SEGMENT, EXTENTS))
+                ? 0
+                : sizeOf(path);
         long next = endOf(path, model);
         for (CrashLog.Batch batch : model.from(LogFiles.segmentBase(name(path)))) {
           left -= batch.bytes().length;
           if (left < 0 && batch.baseOffset() < next) {
             model.harm(batch.baseOffset(), Long.MAX_VALUE);
-            model.endMayBeLost = true;
+            model.endMayBeLost |= unclean;
             return;
           }
         }
@@ -168,6 +171,10 @@ final class CrashDamage {
     } catch (IOException unexpected) {
       throw new UncheckedIOException(unexpected);
     }
+  }
+
+  private static boolean isOfJournal(String path) {
+    return path.startsWith(JournalFiles.FOLDER + '/');
   }
 
   private static boolean isFacts(String path) {

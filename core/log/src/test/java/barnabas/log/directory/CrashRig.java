@@ -42,7 +42,10 @@ final class CrashRig {
   private static final int LARGE_SEGMENT_BYTES = 4 << 20;
   private static final long PATIENCE_MS = 10_000_000;
 
-  /// Seeds from this one on run on a slow volume, where journal writes overlap or are bypassed.
+  /// Each process run draws one: the sorter never runs by itself, runs at times, or keeps up.
+  private static final double[] BUSY_SHARES = {0, 0, 0.01, 2};
+
+  /// Seeds from this one on run on a slow volume, where journal writes overlap.
   static final long VOLUME_SEEDS = 1_000_000;
 
   final SimWorld world;
@@ -73,6 +76,8 @@ final class CrashRig {
 
   /// Who is told what happens.
   final CrashTrace scenario;
+
+  private boolean isFinalized;
 
   LogDirectory directory;
   private final List<LogRegistry> registries = new ArrayList<>();
@@ -151,8 +156,9 @@ final class CrashRig {
       return false;
     }
     directory = opened.getFirst();
-    if (isOnVolume()) {
-      directory.allowGroupVersion2();
+    isFinalized |= random.chance(60);
+    if (isFinalized) {
+      directory.finalized();
     }
     headDamaged = false;
     for (int i = 0; i < LOOPS; i++) {
@@ -406,7 +412,9 @@ final class CrashRig {
         40_000,
         0,
         0,
-        JournalRig.SMALL,
+        JournalRig.SMALL
+            .withBusyShare(BUSY_SHARES[random.nextInt(BUSY_SHARES.length)])
+            .withEraseDelayMs(random.chance(70) ? PATIENCE_MS : random.nextInt(300)),
         JournalRig.SMALL_CACHE,
         new CompactorSettings(true, 5, 1 << 20, 0.9, Double.MAX_VALUE, 20_000),
         new ScrubSettings(20, 20_000_000),

@@ -39,7 +39,7 @@ public final class LogWorld {
 
   public static final LogId LOG = new LogId(new Uuid(0x1234_5678_9abcL, 0x4242L), 3);
   public static final JournalSettings JOURNAL =
-      new JournalSettings(1 << 20, 4 << 20, 128 << 10, 8 << 10);
+      new JournalSettings(512 << 10, 1 << 20, 128 << 10, 8 << 10);
 
   private static final long WAIT_MS = 60_000;
 
@@ -47,7 +47,11 @@ public final class LogWorld {
   public final SimNode node;
   public final List<String> heard = new ArrayList<>();
   public LogSettings settings = LogSettings.DEFAULT;
-  JournalSettings journal = JOURNAL;
+  public JournalSettings journal = JOURNAL;
+
+  /// Whether a backlog may grow, and outlast a stop.
+  public boolean finalized;
+
   public CacheSettings cache = new CacheSettings(1 << 20, 16 << 10, 64 << 10);
   public long checkpointMs = 3_600_000;
   long checkpointBytes = 1L << 40;
@@ -122,6 +126,9 @@ public final class LogWorld {
                 Outcome.of(
                     opened -> {
                       directory = opened;
+                      if (finalized) {
+                        opened.finalized();
+                      }
                       opened.createRegistry(loop(), made -> registry = made);
                     },
                     LogWorld::fail)));

@@ -11,8 +11,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /// Many partitions get small batches, faster than their volume of 10 MB/s takes them.
 final class SaturatedVolumeTest {
@@ -22,29 +20,29 @@ final class SaturatedVolumeTest {
   private final SimVolume volume = new SimVolume(10_000_000, 3_000, 850_000);
   private final List<PartitionLog> logs = new ArrayList<>();
 
-  @ParameterizedTest
-  @CsvSource({"false, 1, 1.3", "true, 0, 0.5"})
-  void theJournalIsCompressedOnceThatIsAllowed(boolean allowed, double ratioMin, double ratioMax) {
+  @Test
+  void eachByteIsWrittenOnce() {
+    w.finalized = true;
     createLogs(100);
-    if (allowed) {
-      w.directory.allowGroupVersion2();
-    }
     for (int i = 0; i < 20; i++) {
       appendToAll(BATCH_BYTES);
     }
-    long before = journalBytes();
+    long before = volume.transferredBytes();
 
-    // Some rounds have a reclaim, which adds a frame for each log.
-    for (int i = 0; i < 10; i++) {
+    for (int i = 0; i < 100; i++) {
       appendToAll(BATCH_BYTES);
     }
 
-    assertThat((double) (journalBytes() - before) / (10 * logs.size() * BATCH_BYTES))
-        .isBetween(ratioMin, ratioMax);
+    // The headers of a batch and of its frame take a seventh.
+    assertThat((double) (volume.transferredBytes() - before) / (100 * logs.size() * BATCH_BYTES))
+        .isBetween(1.0, 1.3);
     w.node.cutPower();
     w.start();
     w.open(logs.getLast().id());
-    assertThat(w.records(0, 1 << 20)).last().isEqualTo("29=" + "x".repeat(BATCH_BYTES));
+    assertThat(w.records(0, 1 << 20))
+        .hasSize(120)
+        .last()
+        .isEqualTo("119=" + "x".repeat(BATCH_BYTES));
   }
 
   @Test
@@ -96,10 +94,6 @@ final class SaturatedVolumeTest {
   private static void copy(PartitionLog log, int bytes, boolean awaited) {
     log.appendCopied(
         LogWorld.batch(log.endOffset(), 0, 1_000, "x".repeat(bytes)).bytes(), awaited, () -> {});
-  }
-
-  private long journalBytes() {
-    return w.node.meter().value("journal_bytes", "directory", w.directory.path());
   }
 
   private void createLogs(int count) {

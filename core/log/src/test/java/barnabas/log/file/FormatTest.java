@@ -113,6 +113,7 @@ class FormatTest {
         head.startPosition(),
         head.groupBytesMax(),
         head.clean(),
+        false,
         TAGS);
   }
 

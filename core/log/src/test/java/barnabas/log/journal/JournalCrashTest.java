@@ -6,7 +6,7 @@ import barnabas.sim.ports.SimTuning;
 import org.junit.jupiter.api.Test;
 
 /// Tests over many seeds that everything the journal acknowledged survives kills and power cuts at
-/// any step, with rings that wrap and grow.
+/// any step, with files that are freed and used again.
 final class JournalCrashTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 150);
   private static final int FILES = 5;
@@ -32,7 +32,7 @@ final class JournalCrashTest {
   }
 
   private static long runSeed(long seed) {
-    var settings = seed % 2 == 0 ? JournalRig.SMALL : JournalRig.SMALL.withEraseDelayMs(seed % 40);
+    var settings = JournalRig.SMALL.withEraseDelayMs(seed % 40);
     JournalRig rig = new JournalRig(seed, SimTuning.ROUGH, settings, FILES);
     for (int incarnation = 0; incarnation < 5; incarnation++) {
       live(rig);
@@ -53,6 +53,9 @@ final class JournalCrashTest {
     assertThat(rig.damages).isEmpty();
     if (random.chance(50)) {
       rig.node.cutPowerAfter(1 + random.nextInt(300));
+    }
+    if (random.chance(50)) {
+      rig.loop(0).after(random.nextInt(50), () -> rig.writers.getFirst().erase(rig.node.wallMs()));
     }
     boolean alive = true;
     for (int i = random.nextInt(60); i > 0 && alive; i--) {

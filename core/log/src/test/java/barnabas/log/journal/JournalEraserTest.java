@@ -15,25 +15,26 @@ final class JournalEraserTest {
   private static final long DELAY_MS = 200;
 
   /// The time within which a batch must be erased: twice the erase delay, plus the time for a
-  /// reclaim and for erasing the largest ring piece by piece.
+  /// reclaim.
   private static final long LIMIT_MS = 2 * DELAY_MS + 300;
 
   private static final JournalSettings SETTINGS = JournalRig.SMALL.withEraseDelayMs(DELAY_MS);
 
   @Test
-  void noBatchStaysInTheRingWhateverTheLoadAndTheRestarts() throws IOException {
+  void noDeletedBatchStaysInTheJournalWhateverTheLoadAndTheRestarts() throws IOException {
     for (int seed = 0; seed < SEEDS; seed++) {
-      JournalRig rig = new JournalRig(seed, SimTuning.CALM, SETTINGS, 2);
+      JournalRig rig = new JournalRig(seed, SimTuning.CALM, SETTINGS.withBusyShare(seed % 3), 2);
       var random = rig.world.random();
       rig.node.medium(JournalRig.DISK).limit(new SimVolume(100_000_000, 3_000, 2_000_000));
       rig.start();
       for (int round = 0; round < 4; round++) {
         if (random.chance(50)) {
-          rig.journal.allowGroupVersion2();
+          rig.journal.finalized();
         }
         appendFor(rig, random.nextInt(300));
         rig.world.runFor(50);
         List<JournalEntry> old = List.copyOf(rig.acknowledged.get(0));
+        rig.loop(0).post(() -> rig.writers.getFirst().erase(rig.node.wallMs()));
         if (random.chance(30)) {
           rig.node.cutPower();
           rig.start();
@@ -41,8 +42,12 @@ final class JournalEraserTest {
 
         appendFor(rig, LIMIT_MS);
 
-        String ring = text(rig.node.medium(JournalRig.DISK).bytes(JournalFormat.FILE));
-        assertThat(old).as("seed %s", seed).noneMatch(each -> ring.contains(text(each.bytes())));
+        for (String path : rig.journalFiles()) {
+          String file = text(rig.node.medium(JournalRig.DISK).bytes(path));
+          assertThat(old)
+              .as("seed %s, %s", seed, path)
+              .noneMatch(each -> file.contains(text(each.bytes())));
+        }
       }
       rig.node.cutPower();
       rig.start();
@@ -52,20 +57,7 @@ final class JournalEraserTest {
     }
   }
 
-  @Test
-  void anErasureDoesNotGrowTheRing() throws IOException {
-    JournalRig rig = new JournalRig(1, SimTuning.CALM, SETTINGS, 1);
-    rig.start();
-    int size = rig.node.medium(JournalRig.DISK).bytes(JournalFormat.FILE).remaining();
-
-    rig.append(0, 100);
-    rig.world.runFor(10 * DELAY_MS);
-
-    assertThat(rig.node.medium(JournalRig.DISK).bytes(JournalFormat.FILE).remaining())
-        .isEqualTo(size);
-  }
-
-  /// At a random rate, from none to one that wraps the ring.
+  /// At a random rate, from none to one that fills several files.
   private static void appendFor(JournalRig rig, long durationMs) {
     var random = rig.world.random();
     int percent = random.chance(30) ? 0 : random.nextInt(random.chance(50) ? 5 : 60);

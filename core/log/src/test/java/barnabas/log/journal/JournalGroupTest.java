@@ -2,6 +2,7 @@ package barnabas.log.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.log.file.FrameHeader;
 import barnabas.sim.ports.SimRandomness;
 import barnabas.sim.ports.SimTuning;
 import java.nio.ByteBuffer;
@@ -39,7 +40,7 @@ final class JournalGroupTest {
     for (int gap = 0; gap <= 80; gap += 8) {
       rig.append(0, 10);
       for (int i = 0; i < 4; i++) {
-        rig.append(i % 2, (12 << 10) - JournalFormat.FRAME_HEAD_BYTES - (i == 0 ? gap + 80 : 0));
+        rig.append(i % 2, (12 << 10) - FrameHeader.BYTES - (i == 0 ? gap + 80 : 0));
       }
       rig.runFor(100);
     }

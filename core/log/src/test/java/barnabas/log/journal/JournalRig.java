@@ -1,9 +1,11 @@
 package barnabas.log.journal;
 
 import barnabas.log.cache.CacheSettings;
-import barnabas.log.cache.PagePool;
+import barnabas.log.cache.WriteCache;
+import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogId;
 import barnabas.sim.ports.SimLoop;
+import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
@@ -23,7 +25,7 @@ import java.util.stream.IntStream;
 /// as a log directory's recovery does.
 public final class JournalRig {
   public static final JournalSettings SMALL =
-      new JournalSettings(64 << 10, 256 << 10, 16 << 10, 8 << 10);
+      new JournalSettings(32 << 10, 64 << 10, 16 << 10, 8 << 10);
   public static final CacheSettings SMALL_CACHE = new CacheSettings(64 << 10, 4 << 10, 16 << 10);
 
   public static final String DISK = "d";
@@ -69,9 +71,9 @@ public final class JournalRig {
   /// Starts the journal as a log directory would; false if the power went meanwhile.
   public boolean start() {
     replayed.clear();
-    List<ReplayedRing> places = new ArrayList<>();
+    List<ReplayedJournal> places = new ArrayList<>();
     List<DiskFile> opened = new ArrayList<>();
-    Disk.Task<ReplayedRing> recovery =
+    Disk.Task<ReplayedJournal> recovery =
         folder -> {
           for (int i = 0; i < fileCount; i++) {
             opened.add(folder.open("log-" + i));
@@ -85,6 +87,7 @@ public final class JournalRig {
                 opened.get(frame.log().partition()).write(frame.position(), payload);
               });
           damages = replay.damages();
+          replay.sync();
           for (DiskFile file : opened) {
             file.sync();
           }
@@ -125,11 +128,13 @@ public final class JournalRig {
     ends[file] += bytes.remaining();
     Entry entry = new Entry(file, position, targets.get(file), bytes);
     entry.target.unwritten.add(entry);
+    writers.get(file % 2).track(entry.target);
     writers.get(file % 2).append(entry);
   }
 
   private JournalWriter writer(SimLoop loop, Disk disk) {
-    return journal.writer(loop, new PagePool(loop, disk, SMALL_CACHE));
+    return journal.writer(
+        loop, new WriteCache(loop, disk, SMALL_CACHE, node.meter(), failures::add));
   }
 
   /// A file whose entries are written when it is synced. A failure abandons the journal.
@@ -142,9 +147,23 @@ public final class JournalRig {
     }
 
     @Override
-    public void sync(Runnable done) {
+    public Reclaim.Usage usage() {
+      long file = unwritten.isEmpty() ? JournalFiles.NONE : unwritten.getFirst().file;
+      return new Reclaim.Usage(
+          file,
+          file,
+          unwritten.stream().mapToLong(each -> each.bytes.limit()).sum(),
+          Math.min(1, unwritten.size()),
+          false);
+    }
+
+    @Override
+    public void reclaim(Reclaim wanted, Runnable done) {
+      if (usage().oldestFile() >= Math.max(wanted.replayedFile(), wanted.sortedFile())) {
+        done.run();
+        return;
+      }
       List<Entry> entries = List.copyOf(unwritten);
-      unwritten.clear();
       DiskFile file = files.get(number);
       node.disk(DISK)
           .run(
@@ -157,7 +176,12 @@ public final class JournalRig {
                 file.sync();
                 return file;
               },
-              Outcome.of(_ -> done.run(), writers.get(number % 2)::abandon));
+              Outcome.of(
+                  _ -> {
+                    unwritten.removeAll(entries);
+                    done.run();
+                  },
+                  writers.get(number % 2)::abandon));
     }
   }
 
@@ -167,6 +191,7 @@ public final class JournalRig {
     private final int position;
     private final Segment target;
     private final ByteBuffer bytes;
+    private long file = JournalFiles.NONE;
 
     Entry(int number, int position, Segment target, ByteBuffer bytes) {
       this.number = number;
@@ -201,8 +226,8 @@ public final class JournalRig {
     }
 
     @Override
-    public Target target() {
-      return target;
+    public long endOffset() {
+      return position + bytes.limit();
     }
 
     @Override
@@ -211,14 +236,30 @@ public final class JournalRig {
     }
 
     @Override
-    public void durable() {
-      acknowledged.get(number).add(this);
+    public void durable(int end, long address, boolean isWhole) {
+      file = Math.min(file, JournalFiles.number(address));
+      if (isWhole) {
+        acknowledged.get(number).add(this);
+      }
     }
 
     @Override
     public void failed(IOException cause) {
       failures.add(cause);
     }
+  }
+
+  /// The paths of the journal's files, oldest first.
+  public List<String> journalFiles() {
+    return journalFiles(node.medium(DISK));
+  }
+
+  public static List<String> journalFiles(SimMedium medium) {
+    return medium.list("").contains(JournalFiles.FOLDER)
+        ? medium.list(JournalFiles.FOLDER).stream()
+            .map(name -> JournalFiles.FOLDER + "/" + name)
+            .toList()
+        : List.of();
   }
 
   /// Runs for a while; false if the node's life ended meanwhile.

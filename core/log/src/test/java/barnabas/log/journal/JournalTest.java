@@ -2,6 +2,7 @@ package barnabas.log.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.log.file.JournalFiles;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.Mutant;
 import barnabas.sim.ports.SimTuning;
@@ -11,11 +12,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /// Proves what the journal does while it runs: grouping, order, reclaims, failure, stopping.
 final class JournalTest {
-  private static final String RING = "journal.ring";
+  private static final String HEADS = JournalFormat.FILE;
+  private static final String FIRST = JournalFiles.path(0);
 
   @Test
   void allAppendsOfOneTurnAreOneGroup() {
@@ -35,13 +38,19 @@ final class JournalTest {
   }
 
   @Test
-  void aRingThatDoesNotFitLeavesNoFile() {
+  void aFileThatDoesNotFitIsNotLeftAndIsCreatedOnceThereIsSpace() {
     JournalRig rig = new JournalRig(1, SimTuning.CALM, JournalRig.SMALL, 1);
-    rig.node.medium(JournalRig.DISK).capacity(32 << 10);
+    rig.node.medium(JournalRig.DISK).capacity(10 << 10);
+    assertThat(rig.start()).isTrue();
 
-    assertThat(rig.start()).isFalse();
+    rig.append(0, 100);
+    rig.runFor(2_000);
+    assertThat(rig.journalFiles()).isEmpty();
+    assertThat(rig.writers.getFirst().isFull()).isTrue();
+    rig.node.medium(JournalRig.DISK).capacity(1 << 20);
+    rig.runFor(2_000);
 
-    assertThat(rig.node.medium(JournalRig.DISK).list("")).containsExactly("log-0");
+    assertThat(rig.acknowledged.get(0)).hasSize(1);
   }
 
   @Test
@@ -58,15 +67,21 @@ final class JournalTest {
   }
 
   @Test
-  void aBatchOfTheLargestSizeIsTakenAndOneByteMoreIsNot() {
+  void anEntryThatIsLargerThanAFrameIsWholeOnlyWithItsLastPiece() {
     JournalRig rig = started(JournalRig.SMALL, 1);
 
     assertThat(rig.writers.getFirst().accepts(8 << 10)).isTrue();
     assertThat(rig.writers.getFirst().accepts((8 << 10) + 1)).isFalse();
-    rig.append(0, 8 << 10);
+    rig.append(0, (16 << 10) + 1);
     rig.runFor(10);
+    rig.node.kill();
+    rig.start();
 
-    assertThat(rig.acknowledged.get(0)).hasSize(1);
+    assertThat(rig.replayed)
+        .extracting(JournalFrame::endsAppend)
+        .containsExactly(false, false, true);
+    assertThat(rig.found(rig.acknowledged.get(0).getFirst()))
+        .isEqualTo(rig.acknowledged.get(0).getFirst().bytes().array());
   }
 
   @Test
@@ -127,14 +142,14 @@ final class JournalTest {
 
   @Test
   void aMutantThatWritesAfterTheHeaderOfACleanStopIsNoticed() throws ReflectiveOperationException {
-    Object test = new Mutant("log.journal.Journal", "endWrites", "log").create(JournalTest.class);
+    Object test = new Mutant("log.journal.FileChain", "close", "log").create(JournalTest.class);
 
     assertThat(Mutant.fails(test, "anAppendDuringTheStopIsStoredOrRefused")).isTrue();
   }
 
   @Test
-  void aRestartReplaysNoMoreThanHalfARingAndAGroup() {
-    JournalSettings fixed = new JournalSettings(64 << 10, 64 << 10, 16 << 10, 8 << 10);
+  void aRestartUnderALightLoadReplaysLittle() {
+    JournalSettings fixed = JournalRig.SMALL.withBoundedBytesMax(64 << 10);
     JournalRig rig = started(fixed, 2);
     for (int i = 0; i < 300; i++) {
       rig.append(i % 2, 2000);
@@ -149,12 +164,16 @@ final class JournalTest {
   }
 
   @Test
-  void appendsWaitWhileTheRingIsFullAndGoOnWhenFilesAreSynced() {
-    JournalSettings fixed = new JournalSettings(64 << 10, 64 << 10, 16 << 10, 8 << 10);
+  void appendsWaitWhileABoundedJournalIsFullAndGoOnWhenFilesAreSynced() {
+    JournalSettings fixed = JournalRig.SMALL.withBoundedBytesMax(64 << 10);
     JournalRig rig = started(fixed, 1);
     rig.node
         .medium("d")
-        .faults(DiskFaults.always(new DiskFaults.Slow(5_000_000_000L), DiskFaults.Kind.SYNC));
+        .faults(
+            each ->
+                each.kind() == DiskFaults.Kind.SYNC && each.path().startsWith("log-")
+                    ? new DiskFaults.Slow(5_000_000_000L)
+                    : DiskFaults.Fault.NONE);
 
     for (int i = 0; i < 20; i++) {
       rig.append(0, 8000);
@@ -169,25 +188,28 @@ final class JournalTest {
   }
 
   @Test
-  void theRingGrowsWhileItIsTooSmallAndKeepsWhatItHolds() throws IOException {
-    JournalRig rig = started(JournalRig.SMALL, 2);
-    long before = rig.node.medium("d").size(RING);
+  void aLightLoadUsesTheSameFilesAgain() {
+    JournalRig rig = started(JournalRig.SMALL.withBusyShare(2), 2);
+    rig.journal.finalized();
+    List<String> created = new ArrayList<>();
     rig.node
         .medium("d")
-        .faults(DiskFaults.always(new DiskFaults.Slow(500_000), DiskFaults.Kind.SYNC));
+        .faults(
+            each -> {
+              if (each.kind() == DiskFaults.Kind.RESIZE
+                  && each.path().startsWith(JournalFiles.FOLDER)) {
+                created.add(each.path());
+              }
+              return DiskFaults.Fault.NONE;
+            });
+
     for (int i = 0; i < 400; i++) {
       rig.append(i % 2, 2000);
-      rig.runFor(2);
+      rig.runFor(5);
     }
 
-    rig.node.kill();
-    rig.start();
-
-    assertThat(before).isEqualTo((64 << 10) + 8192);
-    assertThat(rig.node.medium("d").size(RING)).isEqualTo((256 << 10) + 8192);
-    for (JournalEntry entry : rig.acknowledged.get(0)) {
-      assertThat(rig.found(entry)).isEqualTo(entry.bytes().array());
-    }
+    assertThat(created).hasSizeBetween(1, 4);
+    assertThat(rig.journalFiles()).hasSizeLessThanOrEqualTo(4);
   }
 
   @Test
@@ -250,7 +272,7 @@ final class JournalTest {
 
   @Test
   void anAbandonedJournalGivesUpNothingOfWhatItHolds() {
-    JournalSettings fixed = new JournalSettings(64 << 10, 64 << 10, 16 << 10, 8 << 10);
+    JournalSettings fixed = JournalRig.SMALL.withBoundedBytesMax(64 << 10);
     JournalRig rig = started(fixed, 1);
     for (int i = 0; i < 3; i++) {
       rig.append(0, 8000);
@@ -278,15 +300,15 @@ final class JournalTest {
     }
     rig.node.kill();
 
-    long secondPayload = 8192 + 4096 + 64 + 64;
-    rig.node.medium("d").flipBit(RING, secondPayload + 50, 3);
+    long secondPayload = 4096 + 64 + 64;
+    rig.node.medium("d").flipBit(FIRST, secondPayload + 50, 3);
     rig.start();
 
     assertThat(rig.replayed.stream().map(JournalFrame::baseOffset).toList())
         .containsExactly(0L, 200L);
     assertThat(rig.damages).hasSize(1);
     assertThat(rig.damages.getFirst().allNamed()).isTrue();
-    assertThat(rig.damages.getFirst().frames().getFirst().header().baseOffset()).isEqualTo(100);
+    assertThat(rig.damages.getFirst().frames().getFirst().baseOffset()).isEqualTo(100);
   }
 
   @Test
@@ -298,7 +320,7 @@ final class JournalTest {
     }
     rig.node.kill();
 
-    rig.node.medium("d").flipBit(RING, 8192 + 4096 + 20, 0);
+    rig.node.medium("d").flipBit(FIRST, 4096 + 20, 0);
     rig.start();
 
     assertThat(rig.replayed).hasSize(3);
@@ -316,7 +338,7 @@ final class JournalTest {
       }
     }
     rig.node.kill();
-    rig.node.medium("d").flipBit(RING, 8192 + 64 + 60, 6);
+    rig.node.medium("d").flipBit(FIRST, 64 + 60, 6);
 
     rig.start();
 
@@ -334,7 +356,7 @@ final class JournalTest {
     rig.runFor(10);
     rig.node.kill();
 
-    rig.node.medium("d").flipBit(RING, 8192 + 4096 + 4096, 0);
+    rig.node.medium("d").flipBit(FIRST, 4096 + 4096, 0);
     rig.start();
 
     assertThat(rig.replayed).hasSize(2);
@@ -348,12 +370,12 @@ final class JournalTest {
     rig.runFor(10);
     rig.node.kill();
 
-    rig.node.medium("d").flipBit(RING, 30, 0);
+    rig.node.medium("d").flipBit(HEADS, 30, 0);
     assertThat(rig.start()).isTrue();
     assertThat(rig.replayed).hasSize(1);
     rig.node.kill();
-    rig.node.medium("d").flipBit(RING, 30, 0);
-    rig.node.medium("d").flipBit(RING, 4096 + 30, 0);
+    rig.node.medium("d").flipBit(HEADS, 30, 0);
+    rig.node.medium("d").flipBit(HEADS, 4096 + 30, 0);
 
     assertThat(rig.start()).isFalse();
     assertThat(rig.failures.getLast()).hasMessageContaining("both headers");
@@ -362,7 +384,9 @@ final class JournalTest {
   @Test
   void aRingMayHaveAnySizeThatItsFileHas() throws IOException {
     long ringBytes = 8L << 30;
-    var head = JournalHeader.fresh(new JournalSettings(ringBytes, ringBytes, 1 << 20, 64 << 10), 1);
+    var head =
+        JournalHeader.fresh(JournalSettings.DEFAULT, new TreeSet<>(), 1)
+            .ofRing(RingFormat.VERSION, ringBytes);
     ByteBuffer sectors = ByteBuffer.allocate(JournalFormat.HEADS_BYTES);
     JournalFormat.putHead(sectors.slice(0, Folder.SECTOR_BYTES), head);
 
@@ -377,6 +401,7 @@ final class JournalTest {
   private static JournalRig started(JournalSettings settings, int files) {
     JournalRig rig = new JournalRig(1, SimTuning.CALM, settings, files);
     assertThat(rig.start()).isTrue();
+    rig.runFor(10);
     return rig;
   }
 }

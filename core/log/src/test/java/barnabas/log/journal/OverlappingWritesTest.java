@@ -2,6 +2,7 @@ package barnabas.log.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.log.file.JournalFiles;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.Mutant;
 import barnabas.sim.ports.SimMedium;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The second of two overlapping groups reaches the disk, and the first does not.
 final class OverlappingWritesTest {
-  private static final long SECOND_GROUP = JournalFormat.HEADS_BYTES + 4096;
+  private static final long SECOND_GROUP = 4096;
 
   private final JournalRig rig = new JournalRig(1, SimTuning.CALM, JournalRig.SMALL, 2);
   private final SimMedium medium = rig.node.medium(JournalRig.DISK);
@@ -22,25 +23,21 @@ final class OverlappingWritesTest {
   OverlappingWritesTest() {
     medium.limit(new SimVolume(100_000_000, 3_000, 5_000_000));
     rig.start();
+    rig.runFor(100);
     rig.append(0, 100);
     rig.runFor(10);
   }
 
   @Test
-  void writesOverlapOnlyOnceThatIsAllowed() {
-    appendTwoGroups();
-    assertThat(rig.acknowledged.get(1)).isEmpty();
-    rig.runFor(10);
-
-    allowOverlap();
+  void writesOverlapOnADeviceWithALongLatency() {
     appendTwoGroups();
 
-    assertThat(rig.acknowledged.get(1)).hasSize(2);
+    assertThat(rig.acknowledged.get(1)).hasSize(1);
   }
 
   @Test
   void anInterruptedWriteHoldsBackLaterOnesAndIsNoDamage() {
-    allowOverlap();
+
     medium.faults(
         each -> each.position() == SECOND_GROUP ? new DiskFaults.Hangs() : DiskFaults.Fault.NONE);
     appendTwoGroups();
@@ -56,13 +53,13 @@ final class OverlappingWritesTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aLaterGroupOrTheEndMarkRevealsDamage(boolean endMark) throws IOException {
-    allowOverlap();
+
     appendTwoGroups();
     if (!endMark) {
       rig.append(1, 100);
     }
     rig.runFor(endMark ? 1_000 : 10);
-    medium.overwrite(JournalFormat.FILE, SECOND_GROUP, new byte[4096]);
+    medium.overwrite(JournalFiles.path(0), SECOND_GROUP, new byte[4096]);
 
     restart();
 
@@ -72,7 +69,7 @@ final class OverlappingWritesTest {
   @Test
   void theTestsRevealMissingSafeguards() throws Exception {
     Object unordered =
-        new Mutant("log.journal.JournalRing$Write", "isPending", "log").create(getClass());
+        new Mutant("log.journal.GroupWrites$Write", "isPending", "log").create(getClass());
     Object trusting =
         new Mutant("log.journal.JournalReplay", "wereDurableBefore", "log").create(getClass());
 
@@ -86,11 +83,6 @@ final class OverlappingWritesTest {
     rig.runFor(1);
     rig.append(1, 100);
     rig.runFor(6);
-  }
-
-  private void allowOverlap() {
-    rig.journal.allowGroupVersion2();
-    rig.runFor(50);
   }
 
   private void restart() {

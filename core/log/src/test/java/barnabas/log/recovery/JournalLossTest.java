@@ -3,7 +3,7 @@ package barnabas.log.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.directory.LogWorld;
-import barnabas.log.journal.JournalFormat;
+import barnabas.log.journal.JournalFrame;
 import barnabas.log.journal.JournalRig;
 import barnabas.sim.ports.SimTuning;
 import barnabas.world.Outcome;
@@ -19,41 +19,37 @@ final class JournalLossTest {
   private static final String RING = "journal.ring";
 
   @Test
-  void aRingThatLostItsEndIsReplayedAsFarAsItIsThereAndTheLossReported() throws IOException {
+  void aFileThatLostItsEndIsReplayedAsFarAsItIsThereAndTheLossReported() throws IOException {
     JournalRig rig = new JournalRig(1, SimTuning.CALM, JournalRig.SMALL, 1);
     rig.start();
     for (int i = 0; i < 6; i++) {
       rig.append(0, 300);
-      rig.runFor(10);
+      rig.runFor(300);
     }
-    long size = rig.node.medium(JournalRig.DISK).size(RING);
     rig.node.kill();
-    rig.node.medium(JournalRig.DISK).cut(RING, JournalFormat.HEADS_BYTES + 3 * 4096 + 100);
+    rig.node.medium(JournalRig.DISK).cut(rig.journalFiles().getFirst(), 3 * 4096 + 100);
 
     assertThat(rig.start()).isTrue();
 
-    assertThat(rig.replayed).hasSizeBetween(3, 4);
-    assertThat(rig.damages.getFirst().message()).contains("lost its last");
-    assertThat(rig.node.medium(JournalRig.DISK).size(RING)).isEqualTo(size);
+    assertThat(rig.replayed).hasSize(3);
+    assertThat(rig.damages.getFirst().message()).contains("lacks synced groups");
   }
 
   @Test
-  void whatLiesBehindTheLostEndOfARingThatCameRoundIsFound() throws IOException {
-    JournalRig rig = new JournalRig(1, SimTuning.CALM, JournalRig.SMALL, 1);
+  void theFilesAfterALostOneAreReplayed() throws IOException {
+    JournalRig rig = new JournalRig(1, SimTuning.CALM, JournalRig.SMALL.withBusyShare(0), 1);
     rig.start();
-    int appended = 0;
-    do {
+    for (int i = 0; i < 20; i++) {
       rig.append(0, 3_000);
       rig.runFor(10);
-      appended++;
-    } while (appended < 20);
+    }
     rig.node.kill();
-    long size = rig.node.medium(JournalRig.DISK).size(RING);
-    rig.node.medium(JournalRig.DISK).cut(RING, size - 8192);
+    rig.node.medium(JournalRig.DISK).lose(rig.journalFiles().get(1));
 
     assertThat(rig.start()).isTrue();
 
-    assertThat(rig.replayed.getLast().baseOffset()).isEqualTo(19 * 3_000);
+    assertThat(rig.replayed).hasSize(12).last().returns(19 * 3_000L, JournalFrame::baseOffset);
+    assertThat(rig.damages).hasSize(1);
   }
 
   @Test

@@ -113,8 +113,9 @@ public final class Features {
   /// have lost records.
   public static final short LOG_ENDS_LEVEL = 6;
 
-  /// The level of [#BARNABAS_VERSION] from which journals may have groups of version 2.
-  public static final short JOURNAL_OVERLAP_LEVEL = 6;
+  /// The level of [#BARNABAS_VERSION] from which a backlog in the journal may grow and outlast a
+  /// stop.
+  public static final short BACKLOG_LEVEL = 8;
 
   /// The level of [#BARNABAS_VERSION] from which topics may be tiered.
   public static final short TIERING_LEVEL = 6;

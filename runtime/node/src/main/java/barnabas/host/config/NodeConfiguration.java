@@ -37,9 +37,6 @@ public final class NodeConfiguration {
   /// Heap used by one producer's state in a log, measured with 300,000 producers.
   private static final int PRODUCER_BYTES = 350;
 
-  /// Segments bypass the page cache at rates that would fill the machine's memory sooner than this.
-  private static final int PAGE_CACHE_SECONDS = 600;
-
   private NodeConfiguration() {}
 
   /// The settings for a node with this number of loops.
@@ -78,10 +75,10 @@ public final class NodeConfiguration {
         settings.number("log.retention.check.interval.ms", logs.retentionIntervalMs()),
         new JournalSettings(
                 sizes.newJournalBytes(),
-                sizes.journalBytes(),
+                journal.fileBytesMax(),
                 journal.groupBytesMax(),
-                journal.entryBytesMax())
-            .withFastRingBytesMax(sizes.fastJournalBytes()),
+                journal.frameBytesMax())
+            .withBoundedBytesMax(sizes.journalBytes()),
         cache(settings, sizes, loops),
         cleaner(settings, Share.COMPACTION.of(sizes.heapBytes())),
         scrub(settings, loops),
@@ -100,9 +97,7 @@ public final class NodeConfiguration {
   /// The write cache of one loop of one directory.
   private static CacheSettings cache(ServerSettings settings, Sizes sizes, int loops) {
     int directories = settings.directories().size();
-    return CacheSettings.DEFAULT
-        .withBytesMax(sizes.cacheBytes() / loops / directories)
-        .withPageCacheRate(sizes.memoryBytes() / PAGE_CACHE_SECONDS / directories);
+    return CacheSettings.DEFAULT.withBytesMax(sizes.cacheBytes() / loops / directories);
   }
 
   /// As many as fit into a sixth of the heap, for one loop of one directory.

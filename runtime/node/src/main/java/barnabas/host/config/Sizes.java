@@ -16,16 +16,14 @@ import java.util.Map;
 /// @param requestBytes memory for large requests, over all loops; responses may use as much
 /// @param replicationBytes the size up to which memory for replication follows that for requests
 /// @param cacheBytes the write cache, over all loops and directories
-/// @param journalBytes the size up to which each directory's journal grows
-/// @param fastJournalBytes the same on a device of more than 500 MB/s
+/// @param journalBytes the size up to which each directory's journal grows on a nearly full disk
 public record Sizes(
     long memoryBytes,
     long heapBytes,
     long requestBytes,
     long replicationBytes,
     long cacheBytes,
-    long journalBytes,
-    long fastJournalBytes) {
+    long journalBytes) {
 
   /// The launcher's limit on direct memory, in MiB. Not set if the user chose the limit.
   private static final String DIRECT_PROPERTY = "barnabas.direct.mib";
@@ -46,7 +44,6 @@ public record Sizes(
   private static final int CACHE_SHARE_FOR_CORES = 32;
 
   private static final int JOURNAL_DISK_SHARE = 16;
-  private static final long FAST_JOURNAL_BYTES = 2L << 30;
 
   /// The sizes for this process.
   public static Sizes of(ServerSettings settings) {
@@ -69,8 +66,7 @@ public record Sizes(
         requestBytes > 0 ? requestBytes : requestBytes(machine.directBytes()),
         requestBytes(machine.directBytes()) * 3 / 8,
         cacheBytes > 0 ? cacheBytes : cacheBytes(machine),
-        journalBytes(settings, machine.diskBytes(), JournalSettings.DEFAULT.ringBytesMax()),
-        journalBytes(settings, machine.diskBytes(), FAST_JOURNAL_BYTES));
+        journalBytes(settings, machine.diskBytes()));
   }
 
   /// Compares the sizes that are set with the machine.
@@ -92,9 +88,10 @@ public record Sizes(
     }
   }
 
-  /// The size of a new journal.
-  public long newJournalBytes() {
-    return Math.min(JournalSettings.DEFAULT.ringBytesMin(), journalBytes);
+  /// The size of a new journal's first file.
+  public int newJournalBytes() {
+    return (int)
+        Math.min(JournalSettings.DEFAULT.fileBytesMin(), (journalBytes / 2) & -Folder.SECTOR_BYTES);
   }
 
   /// One line for the start's output.
@@ -117,9 +114,10 @@ public record Sizes(
     return directBytes / (directBytes < USUAL_DIRECT_BYTES ? 8 : 4);
   }
 
-  private static long journalBytes(ServerSettings settings, long diskBytes, long bytesMax) {
+  private static long journalBytes(ServerSettings settings, long diskBytes) {
     JournalSettings usual = JournalSettings.DEFAULT;
-    long fitting = Math.clamp(diskBytes / JOURNAL_DISK_SHARE, usual.ringBytesMin(), bytesMax);
+    long fitting =
+        Math.clamp(diskBytes / JOURNAL_DISK_SHARE, usual.fileBytesMin(), usual.boundedBytesMax());
     long bytes = Math.max(4L * usual.groupBytesMax(), settings.number(JOURNAL_KEY, fitting));
     return bytes - bytes % Folder.SECTOR_BYTES;
   }

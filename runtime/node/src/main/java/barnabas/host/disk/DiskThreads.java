@@ -77,7 +77,7 @@ final class DiskThreads {
     return switch (priority) {
       case FOREGROUND, FLUSH, BACKGROUND -> 16;
       // For all loops together. Further commits wait their turn, while their logs gather appends.
-      case COMMIT -> 32;
+
       // They are all busy for seconds, and compete with the loops for the cores.
       case BULK -> 8;
       case OVERLAPPING -> 3;

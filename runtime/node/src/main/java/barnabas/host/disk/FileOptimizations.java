@@ -85,10 +85,6 @@ public interface FileOptimizations {
   /// nothing, so the caller must check the file's size afterwards.
   default void allocate(Path file, long position, long size) {}
 
-  /// Takes disk space for a range that may end after the file does, and leaves the file's size as
-  /// it is. Only a hint.
-  default void allocateAfterEnd(Path file, long position, long size) {}
-
   /// A deletion, or a rename that replaces a file.
   interface Unlink {
     void run() throws IOException;

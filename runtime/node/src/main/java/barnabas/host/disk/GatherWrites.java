@@ -52,6 +52,13 @@ final class GatherWrites {
     }
   }
 
+  /// Whether all sectors but the first and the last can be written directly from these buffers.
+  static boolean isAligned(long position, List<ByteBuffer> sources) {
+    List<Run> runs = runs(position, sources);
+    return runs.size() <= 3
+        && runs.stream().allMatch(run -> run.aligned || sizeOf(run.buffers) < Folder.SECTOR_BYTES);
+  }
+
   /// Splits a write into pieces of `pieceBytes`. If `position` is inside a sector, the first piece
   /// is shorter by the bytes of that sector before `position`, so that the later pieces are
   /// aligned.

@@ -53,7 +53,7 @@ public final class HostDisk implements Disk {
   final IoBudget budget;
   final StallWatch stalls;
   final WriteBehind writeBehind;
-  final DirectChannels directChannels;
+  final ScatteredReads scatteredReads = new ScatteredReads();
   final FileOptimizations optimizations;
 
   private final Map<Integer, Lane> lanes = new HashMap<>();
@@ -80,7 +80,7 @@ public final class HostDisk implements Disk {
     this.clock = new PageCacheEstimate.Clock(PageCache.trustedBytes());
     this.threads = new DiskThreads("disk " + directory.getFileName());
     this.writeBehind = new WriteBehind(budget, means, threads.of(Priority.FLUSH));
-    this.directChannels = new DirectChannels(this::close);
+
     this.space = space(directory);
     var _ =
         threads.timer.scheduleWithFixedDelay(
@@ -88,7 +88,7 @@ public final class HostDisk implements Disk {
               clock.tick();
               writeBehind.tick(System.nanoTime());
               stalls.tick();
-              directChannels.tick();
+
               space = space(directory);
             },
             SPACE_PERIOD_MS,
@@ -128,7 +128,7 @@ public final class HostDisk implements Disk {
       if (!threads.stop(timeoutMs)) {
         return false;
       }
-      directChannels.closeAll();
+
       if (openFiles != null) {
         openFiles.forEach(this::close);
       }

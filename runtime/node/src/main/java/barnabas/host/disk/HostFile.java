@@ -3,8 +3,8 @@ package barnabas.host.disk;
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.SendableFile;
 import barnabas.world.DeviceModel.Kind;
+import barnabas.world.Disk;
 import barnabas.world.FileSlice;
-import barnabas.world.Folder;
 import barnabas.world.LeasedFile;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
@@ -17,6 +17,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -38,12 +39,6 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
 
   /// Less is written faster than a native call is linked.
   private static final int PREALLOCATED_BYTES_MIN = 1 << 20;
-
-  private static final int ALLOCATION_STEP_BYTES_MIN = 1 << 20;
-  private static final int ALLOCATION_STEP_BYTES_MAX = 8 << 20;
-
-  /// On a disk with less free space, all of it is left to records.
-  private static final long PREALLOCATION_FREE_BYTES_MIN = 2L << 30;
 
   /// On macOS only F_FULLFSYNC, which `force` uses, empties the drive's cache.
   private static final boolean DSYNC_STAYS_IN_CACHE =
@@ -75,9 +70,6 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
   private @Nullable Path name;
 
   private @Nullable IOException syncFailure;
-
-  /// Used by commits, which run one at a time.
-  private volatile long preallocatedEnd;
 
   /// The range that was last read ahead.
   private volatile Range readAhead = new Range(0, 0);
@@ -139,7 +131,6 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
     long size = GatherWrites.sizeOf(sources);
     disk.stalls.begin();
     try {
-      noteCommit(position, sources);
       if (durable) {
         try (var _ = disk.budget.measure(Kind.SYNCED_WRITE, size)) {
           GatherWrites.write(channel, position, sources);
@@ -170,55 +161,67 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
 
   @Override
   public void writeUncached(long position, List<ByteBuffer> sources) throws IOException {
-    FileChannel kept = disk.directChannels.take(this);
-    FileChannel direct = kept == null ? reopenDirect(StandardOpenOption.WRITE) : kept;
+    boolean isSmall = GatherWrites.sizeOf(sources) < UNCACHED_BYTES_MIN;
+    FileChannel direct = isSmall ? null : reopenDirect(StandardOpenOption.WRITE);
     if (direct == null) {
       write(position, sources);
       return;
     }
     cacheEstimate.cut(position);
     disk.stalls.begin();
-    try {
-      noteCommit(position, sources);
-      inPieces(
-          position, sources, (at, piece) -> GatherWrites.writeUncached(channel, direct, at, piece));
+    try (direct) {
+      PieceWriter writer =
+          (from, aligned) ->
+              inPieces(
+                  from,
+                  aligned,
+                  (at, piece) -> GatherWrites.writeUncached(channel, direct, at, piece));
+      if (GatherWrites.isAligned(position, sources)) {
+        writer.write(position, sources);
+      } else {
+        disk.transferBuffer().write(position, sources, writer);
+      }
     } finally {
       disk.stalls.end();
       changed();
-      disk.directChannels.endWrite(this, direct);
-    }
-  }
-
-  private void noteCommit(long position, List<ByteBuffer> sources) {
-    if (IoBudget.commits()) {
-      long size = GatherWrites.sizeOf(sources);
-      disk.budget.committed(size);
-      preallocate(position, position + size);
-    }
-  }
-
-  /// Lets several commits share one allocation of blocks. The blocks that remain at the end of a
-  /// segment are freed with its file, so their number follows the file's size.
-  private void preallocate(long position, long end) {
-    long step =
-        Math.min(
-            end / 4, Math.clamp(end / 64, ALLOCATION_STEP_BYTES_MIN, ALLOCATION_STEP_BYTES_MAX));
-    if (end > preallocatedEnd
-        && step > end - position
-        && disk.space().freeBytes() >= PREALLOCATION_FREE_BYTES_MIN) {
-      long from = Math.max(position, preallocatedEnd);
-      preallocatedEnd = (end + step) & -Folder.SECTOR_BYTES;
-      disk.optimizations.allocateAfterEnd(name(), from, preallocatedEnd - from);
     }
   }
 
   @Override
-  public void copyUncached(long position, ByteBuffer source) throws IOException {
-    if (source.remaining() < UNCACHED_BYTES_MIN) {
-      write(position, source);
-    } else {
-      disk.transferBuffer().write(this, position, source);
+  public void read(List<Piece> pieces) throws IOException {
+    List<Piece> cold = new ArrayList<>();
+    for (ScatteredReads.Range each : disk.scatteredReads.plan(path, pieces, cold)) {
+      readInIfCold(new Range(each.position(), each.size()));
     }
+    // The device works on several small reads at a time, which a plain read would not let it do.
+    int atOnce =
+        Math.min(
+            disk.budget.pieceBytes(Disk.Priority.BACKGROUND) / IoBudget.OPERATION_BYTES,
+            cold.size());
+    for (int from = 0; from < cold.size(); from += atOnce) {
+      List<Piece> some = cold.subList(from, Math.min(cold.size(), from + atOnce));
+      disk.budget.spend(
+          Kind.READ,
+          some.stream().mapToLong(each -> each.target().remaining()).sum(),
+          () -> {
+            some.forEach(
+                each ->
+                    disk.optimizations.prefetch(
+                        name(), each.position(), each.target().remaining()));
+            return readAll(some);
+          });
+    }
+    readAll(pieces);
+  }
+
+  /// Completes the pieces, as far as the file has their bytes.
+  private boolean readAll(List<Piece> pieces) throws IOException {
+    for (Piece each : pieces) {
+      ByteBuffer target = each.target();
+      while (target.hasRemaining()
+          && readPiece(each.position() + target.position(), target) >= 0) {}
+    }
+    return true;
   }
 
   @Override
@@ -264,7 +267,7 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
     }
   }
 
-  private interface PieceWriter {
+  interface PieceWriter {
     void write(long position, List<ByteBuffer> piece) throws IOException;
   }
 
@@ -413,7 +416,7 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
     int left = leases.decrementAndGet();
     if (left == 0) {
       disk.writeBehind.forget(this);
-      disk.directChannels.close(this);
+
       disk.close(channel, path);
     } else if (left < 0) {
       throw new IllegalStateException(path + " was released more often than it was leased");

@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,6 +83,21 @@ public final class HostFolder implements Folder {
   @Override
   public DiskFile open(String path) throws IOException {
     return disk.file(path, FileChannel.open(resolve(path), READ_WRITE_CREATE), false);
+  }
+
+  @Override
+  public @Nullable DiskFile openIfExists(String path) throws IOException {
+    try {
+      // Most segments have no extents, and an exception costs more than this test.
+      return exists(path)
+          ? disk.file(
+              path,
+              FileChannel.open(resolve(path), StandardOpenOption.READ, StandardOpenOption.WRITE),
+              false)
+          : null;
+    } catch (NoSuchFileException deleted) {
+      return null;
+    }
   }
 
   @Override
@@ -150,11 +167,7 @@ public final class HostFolder implements Folder {
   @Override
   public void makeFolders(String path) throws IOException {
     Path folder = resolve(path);
-    if (root.equals(folder.getParent()) && FolderPlacement.isExtRoot(root) && !exists(folder)) {
-      FolderPlacement.create(root, folder);
-    } else {
-      Files.createDirectories(folder);
-    }
+    Files.createDirectories(folder);
   }
 
   @Override

@@ -81,11 +81,6 @@ public final class IoBudget {
     return priority() == Disk.Priority.FLUSH || priority() == Disk.Priority.BACKGROUND;
   }
 
-  /// Whether the calling thread's writes are commits.
-  static boolean commits() {
-    return priority() == Disk.Priority.COMMIT;
-  }
-
   /// See [Disk#device].
   Device device() {
     return device;
@@ -125,11 +120,6 @@ public final class IoBudget {
   InFlight measure(Kind kind, long bytes) {
     long beganNanos = began();
     return () -> measured(kind, bytes, beganNanos);
-  }
-
-  /// See [DeviceModel#committed].
-  synchronized void committed(long bytes) {
-    model.committed(bytes);
   }
 
   private synchronized long began() {

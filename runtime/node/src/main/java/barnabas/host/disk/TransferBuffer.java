@@ -1,16 +1,17 @@
 package barnabas.host.disk;
 
 import barnabas.world.DeviceModel.Kind;
-import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 
-/// The aligned memory through which a directory's threads move heap buffers with O_DIRECT, one
-/// thread at a time. It is allocated on first use.
+/// The aligned memory through which a directory's threads move other buffers with O_DIRECT. A few
+/// threads can do so at a time, each with a buffer that is allocated on first use.
 final class TransferBuffer {
 
   /// The size of a huge page.
@@ -18,7 +19,12 @@ final class TransferBuffer {
 
   private final Folder folder;
   private final IoBudget budget;
-  private @Nullable ByteBuffer memory;
+
+  /// Background tasks wait for their budget with a buffer, so they have their own.
+  private final Semaphore forBackground = new Semaphore(2);
+
+  private final Semaphore forOthers = new Semaphore(2);
+  private final Queue<ByteBuffer> free = new ConcurrentLinkedQueue<>();
 
   TransferBuffer(Folder folder, IoBudget budget) {
     this.budget = budget;
@@ -28,7 +34,12 @@ final class TransferBuffer {
   /// Reads until `target` is full or the file ends.
   ///
   /// @return the number of bytes
-  synchronized int read(FileChannel direct, long position, ByteBuffer target) throws IOException {
+  int read(FileChannel direct, long position, ByteBuffer target) throws IOException {
+    return with(memory -> read(memory, direct, position, target));
+  }
+
+  private int read(ByteBuffer memory, FileChannel direct, long position, ByteBuffer target)
+      throws IOException {
     long at = position;
     while (target.hasRemaining()) {
       int head = (int) (at % Folder.SECTOR_BYTES);
@@ -38,33 +49,44 @@ final class TransferBuffer {
       int count =
           Math.min(
               wanted,
-              budget.spend(Kind.READ, sectors, () -> direct.read(memory().slice(0, sectors), from))
+              budget.spend(Kind.READ, sectors, () -> direct.read(memory.slice(0, sectors), from))
                   - head);
       if (count <= 0) {
         break;
       }
-      target.put(memory().slice(head, count));
+      target.put(memory.slice(head, count));
       at += count;
     }
     return (int) (at - position);
   }
 
-  /// Appends all remaining bytes of `source`.
-  synchronized void write(DiskFile file, long position, ByteBuffer source) throws IOException {
-    for (long at = position; source.hasRemaining(); ) {
-      int head = (int) (at % Folder.SECTOR_BYTES);
-      int count = Math.min(source.remaining(), BYTES - head);
-      ByteBuffer piece = memory().slice(head, count).put(0, source, source.position(), count);
-      file.writeUncached(at, List.of(piece));
-      source.position(source.position() + count);
-      at += count;
-    }
+  /// Passes all remaining bytes of the sources to a writer, aligned as they are in the file.
+  void write(long position, List<ByteBuffer> sources, HostFile.PieceWriter writer)
+      throws IOException {
+    with(
+        memory -> {
+          long at = position;
+          for (List<ByteBuffer> piece : GatherWrites.split(position, sources, BYTES)) {
+            int head = (int) (at % Folder.SECTOR_BYTES);
+            ByteBuffer copy = memory.slice(head, BYTES - head);
+            piece.forEach(copy::put);
+            writer.write(at, List.of(copy.flip()));
+            at += copy.limit();
+          }
+          return 0;
+        });
   }
 
-  private ByteBuffer memory() {
-    if (memory == null) {
-      memory = folder.contiguousBuffer(BYTES);
+  private int with(Folder.Step<ByteBuffer, Integer> step) throws IOException {
+    Semaphore permits = IoBudget.applies() ? forBackground : forOthers;
+    permits.acquireUninterruptibly();
+    ByteBuffer memory =
+        free.poll() instanceof ByteBuffer kept ? kept : folder.contiguousBuffer(BYTES);
+    try {
+      return step.run(memory);
+    } finally {
+      free.add(memory);
+      permits.release();
     }
-    return memory;
   }
 }

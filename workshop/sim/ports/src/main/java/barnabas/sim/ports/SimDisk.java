@@ -36,7 +36,7 @@ public final class SimDisk implements Disk {
   private long slowNanos;
 
   private long transferredBytes;
-  private boolean commits;
+
   private DeviceModel.Kind requestKind = DeviceModel.Kind.READ;
   private int openFiles;
 
@@ -61,8 +61,6 @@ public final class SimDisk implements Disk {
     ArrayDeque<LongConsumer> waiting = lanes.computeIfAbsent(lane, l -> new ArrayDeque<>());
     waiting.add(
         beganNanos -> {
-          commits =
-              task instanceof Prioritized<T>(Priority priority, _) && priority == Priority.COMMIT;
           if (finish(owner, () -> task.run(folder), outcome, beganNanos, false)) {
             waiting.remove();
             startNext(waiting);
@@ -95,9 +93,7 @@ public final class SimDisk implements Disk {
   public Device device() {
     Device measured = model.device();
     // Without a volume, durations are random and so show no limits.
-    return medium.volume == null
-        ? new Device(0, 0, 0, false, measured.writtenBytesPerSecond())
-        : medium.volume.reported(measured, world.nanos());
+    return medium.volume == null ? Device.UNKNOWN : medium.volume.reported(measured, world.nanos());
   }
 
   boolean isOnVolume() {
@@ -160,8 +156,6 @@ public final class SimDisk implements Disk {
       return false;
     } catch (IOException failed) {
       report = () -> outcome.failed(failed);
-    } finally {
-      commits = false;
     }
     Runnable delivery = measured(report, requestKind, transferredBytes, beganNanos);
     if (here && slowNanos == 0) {
@@ -184,9 +178,7 @@ public final class SimDisk implements Disk {
   /// Adds an operation to the running task's request, and charges it to the volume.
   private void transfer(Kind kind, int length) {
     boolean writes = kind == Kind.WRITE || kind == Kind.DURABLE_WRITE;
-    if (writes && commits) {
-      model.committed(length);
-    }
+
     if (writes) {
       requestKind = kind == Kind.WRITE ? DeviceModel.Kind.WRITE : DeviceModel.Kind.SYNCED_WRITE;
     }

@@ -52,12 +52,7 @@ public final class SimVolume {
     return reporting(
         nanos -> {
           var random = new SplittableRandom(seed + nanos / changeNanos);
-          return new Device(
-              logUniform(random, 5e4, 5e6),
-              logUniform(random, 1e6, 1e9),
-              logUniform(random, 10, 2e4),
-              random.nextInt(3) > 0,
-              logUniform(random, 1, 1e9));
+          return new Device(logUniform(random, 5e4, 5e6), logUniform(random, 1e6, 1e9));
         });
   }
 

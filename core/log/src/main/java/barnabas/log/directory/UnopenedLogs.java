@@ -1,0 +1,132 @@
+package barnabas.log.directory;
+
+import static java.util.Objects.requireNonNull;
+
+import barnabas.log.file.Backlog;
+import barnabas.log.file.JournalFiles;
+import barnabas.log.file.LogId;
+import barnabas.log.journal.Reclaim;
+import barnabas.log.recovery.RecoveredLog;
+import barnabas.world.Disk;
+import barnabas.world.Loop;
+import barnabas.world.Outcome;
+import barnabas.world.ResourceExhaustion;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The recovered logs that no registry has taken yet. Owned by the directory's journal loop.
+///
+/// A log may stay here for the whole run, as one that the metadata does not know. Its backlog would
+/// keep the journal from freeing any file, so it is sorted as a whole.
+final class UnopenedLogs implements Reclaim.User {
+  /// A start opens its logs within this time, and their own loops then sort them in turn.
+  private static final long OPENED_NANOS = 60_000_000_000L;
+
+  private final Loop loop;
+  private final Disk disk;
+  private final Consumer<IOException> failed;
+  private final long beganNanos;
+  private final Map<LogId, RecoveredLog> logs;
+
+  /// The logs that are being sorted, with the tasks that wait for that.
+  private final Map<LogId, List<Runnable>> sorting = new TreeMap<>();
+
+  /// @param failed takes the directory offline
+  UnopenedLogs(Loop loop, Disk disk, Map<LogId, RecoveredLog> logs, Consumer<IOException> failed) {
+    this.loop = loop;
+    this.disk = disk;
+    this.failed = failed;
+    this.beganNanos = loop.nanos();
+    this.logs = new TreeMap<>(logs);
+  }
+
+  /// Removes a log, and passes it on; null if it is not here.
+  void take(LogId log, Consumer<@Nullable RecoveredLog> taken) {
+    if (sorting.get(log) instanceof List<Runnable> waiting) {
+      waiting.add(() -> take(log, taken));
+    } else {
+      taken.accept(logs.remove(log));
+    }
+  }
+
+  /// Sorts a log if it is here.
+  ///
+  /// @param sorted receives false if the disk is full
+  void sort(LogId log, Consumer<Boolean> sorted) {
+    if (sorting.get(log) instanceof List<Runnable> waiting) {
+      waiting.add(() -> sort(log, sorted));
+    } else if (logs.get(log) instanceof RecoveredLog found && !found.backlogs().isEmpty()) {
+      sorting.put(log, new ArrayList<>());
+      Consumer<Boolean> ended =
+          isSorted -> {
+            List<Runnable> waiting = requireNonNull(sorting.remove(log));
+            sorted.accept(isSorted);
+            waiting.forEach(Runnable::run);
+          };
+      disk.run(
+          loop,
+          log.lane(),
+          Disk.Priority.FLUSH.of(found::sort),
+          Outcome.of(
+              after -> {
+                logs.put(log, after);
+                ended.accept(true);
+              },
+              cause -> {
+                if (!ResourceExhaustion.causedBy(cause)) {
+                  failed.accept(cause);
+                }
+                ended.accept(false);
+              }));
+    } else {
+      sorted.accept(true);
+    }
+  }
+
+  @Override
+  public Loop loop() {
+    return loop;
+  }
+
+  /// The answer describes the beginning of the reclaim. A log that is taken afterwards may reach
+  /// its loop too late for that loop's answer.
+  @Override
+  public void reclaim(Reclaim wanted, Consumer<Reclaim.Usage> done) {
+    boolean isStop = wanted.replayedFile() == JournalFiles.NONE;
+    boolean sorts = isStop || loop.nanos() - beganNanos >= OPENED_NANOS;
+    Reclaim.Usage[] usage = {Reclaim.Usage.NONE};
+    List<LogId> due = new ArrayList<>();
+    for (RecoveredLog log : logs.values()) {
+      for (Backlog each : log.backlogs()) {
+        usage[0] =
+            usage[0].plus(new Reclaim.Usage(each.firstFile(), JournalFiles.NONE, 0, 1, false));
+      }
+      if (sorts
+          && log.backlogs().stream().anyMatch(each -> each.firstFile() < wanted.sortedFile())) {
+        due.add(log.log());
+      }
+    }
+    sortInTurn(
+        due.iterator(),
+        isSorted ->
+            done.accept(
+                usage[0].plus(
+                    new Reclaim.Usage(JournalFiles.NONE, JournalFiles.NONE, 0, 0, !isSorted))));
+  }
+
+  private void sortInTurn(Iterator<LogId> due, Consumer<Boolean> done) {
+    if (due.hasNext()) {
+      sort(
+          due.next(),
+          isSorted -> loop.post(isSorted ? () -> sortInTurn(due, done) : () -> done.accept(false)));
+    } else {
+      done.accept(true);
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package barnabas.log.journal;
+
+/// Tells whether the journal is *busy*: the device transfers its groups for so much of the time
+/// that sorting would slow the appends down. Owned by the journal's loop.
+///
+/// Sorting from a backlog reads and writes each byte, so it keeps up only while the journal takes
+/// less than a third of the bandwidth. A wrong answer costs only time.
+final class JournalLoad {
+  private static final long PERIOD_NANOS = 100_000_000;
+
+  /// Producers pause for moments, as for a garbage collection.
+  private static final long BUSY_NANOS = 1_000_000_000;
+
+  private final double busyShare;
+  private long periodNanos;
+  private long lastEndNanos;
+  private long transferNanos;
+  private long busyUntilNanos;
+
+  JournalLoad(double busyShare, long nowNanos) {
+    this.busyShare = busyShare;
+    this.periodNanos = nowNanos;
+    this.lastEndNanos = nowNanos;
+    this.busyUntilNanos = nowNanos;
+  }
+
+  /// Notes a write that has just ended.
+  ///
+  /// @param nanos its duration less the device's latency
+  void transferred(long nanos, long nowNanos) {
+    if (nowNanos - periodNanos >= PERIOD_NANOS) {
+      periodNanos = nowNanos;
+      transferNanos = 0;
+    }
+    // Writes overlap, and one stall says little.
+    transferNanos += Math.clamp(nanos, 0, Math.min(nowNanos - lastEndNanos, PERIOD_NANOS / 8));
+    lastEndNanos = nowNanos;
+    if (transferNanos >= PERIOD_NANOS * busyShare) {
+      busyUntilNanos = nowNanos + BUSY_NANOS;
+    }
+  }
+
+  boolean isBusy(long nowNanos) {
+    return busyShare == 0 || nowNanos - busyUntilNanos < 0;
+  }
+}
