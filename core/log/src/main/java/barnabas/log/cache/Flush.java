@@ -213,8 +213,9 @@ record Flush(
   }
 
   private Result sort(Folder folder, DiskFile file, Sort sort) throws IOException {
-    // An earlier attempt may have left bytes, which a direct write must not overlap.
-    if (sort.uncached && file.size() > sort.position) {
+
+    // The whole task is repeated if its shared sync lacks a descriptor.
+    if (usesNames && file.size() > sort.position) {
       file.resize(sort.position);
     }
     var out = new Output(file, sort);
@@ -231,7 +232,7 @@ record Flush(
       out.finish(sort.cached.buffers());
       return result;
     } catch (IOException cause) {
-      // The next start would trust bytes that are not synced.
+      // A start would trust bytes that are not synced, and a direct write must not overlap them.
       if (ResourceExhaustion.causedBy(cause)) {
         file.resize(sort.position);
       }

@@ -5,6 +5,7 @@ import barnabas.world.Disk;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,6 +36,9 @@ final class Flusher {
 
   /// Tails that get every second turn, instead of a place in a long `background`.
   private final LinkedHashSet<SegmentTail> overtaking = new LinkedHashSet<>();
+
+  /// Tails whose flush has lacked space or descriptors. They are retried together.
+  private final ArrayDeque<SegmentTail> lacking = new ArrayDeque<>();
 
   private boolean overtook;
   private int backgroundTasks;
@@ -151,9 +155,18 @@ final class Flusher {
     SegmentTail tail = result.flush().tail();
     if (result.lack() instanceof IOException lack) {
       tail.notFlushed(lack);
-      loop.after(RETRY_MS, tail::resume);
+      if (lacking.isEmpty()) {
+        loop.after(RETRY_MS, this::retry);
+      }
+      lacking.add(tail);
     } else {
       tail.flushed(result);
+    }
+  }
+
+  private void retry() {
+    while (!lacking.isEmpty()) {
+      lacking.remove().resume();
     }
   }
 

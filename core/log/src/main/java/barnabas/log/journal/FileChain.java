@@ -261,6 +261,7 @@ final class FileChain {
   void close() {
     retire();
     spares.forEach(File::close);
+    spares.clear();
     isPreparing = true;
     nextNumber = -1;
   }

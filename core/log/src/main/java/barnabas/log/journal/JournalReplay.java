@@ -43,8 +43,8 @@ public final class JournalReplay {
   /// Invalid groups before valid ones, by number, while nothing shows that their writes had ended.
   private final TreeMap<Long, JournalDamage> holes = new TreeMap<>();
 
-  /// The positions of the last groups, whose writes may have failed.
-  private final ArrayDeque<Long> lastPositions = new ArrayDeque<>();
+  /// The places of the last groups, whose writes may have failed.
+  private final ArrayDeque<Place> lastPlaces = new ArrayDeque<>();
 
   private long nextGroup;
   private long endPosition;
@@ -206,28 +206,27 @@ public final class JournalReplay {
   /// Makes the replayed frames durable, before anything relies on them. A write that has failed or
   /// was interrupted may be readable, and yet not be on the disk.
   public void sync() throws IOException {
-    lastPositions.add(endPosition);
-    long from = lastPositions.getFirst();
-    if (head.isOfRing() || head.clean()) {
-      return;
-    }
-    for (long number : JournalFiles.list(folder).tailSet(JournalFiles.number(from))) {
-      DiskFile each = folder.open(JournalFiles.path(number));
+    for (Place place : head.isOfRing() ? List.<Place>of() : lastPlaces) {
+      DiskFile each = folder.open(JournalFiles.path(JournalFiles.number(place.position)));
       try {
-        // The groups in flight lie next to each other, in one file or in two.
-        int start = number == JournalFiles.number(from) ? JournalFiles.position(from) : 0;
-        long bytes = (GroupWrites.WRITES_MAX + 1L) * head.groupBytesMax();
-        LogTasks.writeAgain(each, start, (int) Math.min(each.size(), start + bytes));
+        int from = JournalFiles.position(place.position);
+        LogTasks.writeAgain(each, from, (int) Math.min(each.size(), from + place.bytes));
         each.sync();
       } finally {
         each.close();
       }
-      if (number > JournalFiles.number(endPosition)) {
-        break;
-      }
     }
-    if (folder.exists(JournalFiles.FOLDER)) {
-      folder.sync(JournalFiles.FOLDER);
+  }
+
+  private record Place(long position, int bytes) {}
+
+  private void noteRead(long position, int bytes) {
+    if (bytes > 0 && (lastPlaces.isEmpty() || lastPlaces.getLast().position != position)) {
+      lastPlaces.add(new Place(position, bytes));
+    }
+    // A group without a header may be searched in two places.
+    if (lastPlaces.size() > 2 * GroupWrites.WRITES_MAX) {
+      lastPlaces.remove();
     }
   }
 
@@ -282,10 +281,7 @@ public final class JournalReplay {
         JournalFormat.GroupHeader group = nextHead();
         if (group != null) {
           wereDurableBefore(group.group() - group.overlapped());
-          lastPositions.add(endPosition);
-          if (lastPositions.size() > GroupWrites.WRITES_MAX) {
-            lastPositions.remove();
-          }
+          noteRead(endPosition, group.length());
         }
         broken.clear();
         boolean allLegible = group != null && visit(group);
@@ -368,6 +364,7 @@ public final class JournalReplay {
     private void salvage(long position, long toPosition) throws IOException {
       ByteBuffer bytes =
           window.bytes(position, Math.clamp(toPosition - position, 0, head.groupBytesMax()));
+      noteRead(position, bytes.limit());
       var group =
           new JournalFormat.GroupHeader(head.runId(), nextGroup, position, bytes.limit(), 0);
       for (int offset = JournalFormat.GROUP_HEAD_BYTES; offset < bytes.limit(); ) {

@@ -172,8 +172,9 @@ final class Sorter {
             !isLast && replayedFile > JournalFiles.number(head.startPosition()),
             owner.isBusy());
     long batchBytes = files.batchBytes();
+    long nextGroup = writes.nextGroup();
     Reclaim.Usage[] sum = {Reclaim.Usage.NONE};
-    var left = new Countdown(users.size(), () -> answered(wanted, sum[0], batchBytes));
+    var left = new Countdown(users.size(), () -> answered(wanted, sum[0], batchBytes, nextGroup));
     for (Reclaim.User user : users) {
       user.loop()
           .runOrPost(
@@ -216,7 +217,7 @@ final class Sorter {
                 && (owner.isWaiting() || files.usedBytes() >= settings.boundedBytesMax() / 2)));
   }
 
-  private void answered(Reclaim wanted, Reclaim.Usage now, long batchBytes) {
+  private void answered(Reclaim wanted, Reclaim.Usage now, long batchBytes, long nextGroup) {
     if (owner.hasFailed()) {
       return;
     }
@@ -225,6 +226,10 @@ final class Sorter {
     usage = now;
     files.lacksSpace(now.lacksSpace());
     boolean isLast = wanted.replayedFile() == JournalFiles.NONE;
+    if (isLast && isChanged(nextGroup)) {
+      ended(true);
+      return;
+    }
     boolean isSynced = isLast && now.replayedFile() == JournalFiles.NONE;
     if (isSynced
         && (isFinalized
@@ -257,6 +262,11 @@ final class Sorter {
     } else {
       free.run();
     }
+  }
+
+  /// No group may follow the header of a clean stop.
+  private boolean isChanged(long nextGroup) {
+    return !owner.isDrained() || writes.nextGroup() != nextGroup;
   }
 
   private void ended(boolean continues) {

@@ -33,7 +33,7 @@ final class WriteCacheTest {
 
   WriteCacheTest() {
     w.cache = new CacheSettings(CACHE_BYTES, 16 << 10, FLUSH_BYTES);
-    w.journal = w.journal.withBusyShare(2);
+
     w.start();
     w.create(LogWorld.LOG);
     w.appendSynced("first");
@@ -54,7 +54,9 @@ final class WriteCacheTest {
   void aLightLoadIsSortedFromMemoryInLargePieces() {
     List<Operation> reads = new ArrayList<>();
     w.cache = w.cache.withBytesMax(2 << 20);
-    w.restart();
+    w.stopAndStart();
+    w.appendSynced("second");
+    segmentOperations.clear();
     w.medium()
         .faults(
             each -> {

@@ -103,7 +103,11 @@ final class CrashTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"cache.Remainders, awaitsJournal", "journal.JournalFrame, isCompressed"})
+  @CsvSource({
+    "file.SegmentFile, distrustSorted",
+    "cache.Flush$Result, endsBacklog",
+    "file.SegmentFile, syncExtents"
+  })
   void aMissingSafeguardOnAVolumeIsNoticed(String type, String method) throws Exception {
     Object mutant = new Mutant("log." + type, method, "log").create(getClass());
 

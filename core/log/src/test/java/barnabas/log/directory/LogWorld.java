@@ -10,6 +10,7 @@ import barnabas.log.ReadResult;
 import barnabas.log.cache.CacheSettings;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.file.LogId;
+import barnabas.log.file.SegmentFile;
 import barnabas.log.journal.JournalSettings;
 import barnabas.log.retention.LogRemoval;
 import barnabas.record.BatchBuilder;
@@ -39,7 +40,7 @@ public final class LogWorld {
 
   public static final LogId LOG = new LogId(new Uuid(0x1234_5678_9abcL, 0x4242L), 3);
   public static final JournalSettings JOURNAL =
-      new JournalSettings(512 << 10, 1 << 20, 128 << 10, 8 << 10);
+      new JournalSettings(512 << 10, 1 << 20, 128 << 10, 8 << 10).withBusyShare(2);
 
   private static final long WAIT_MS = 60_000;
 
@@ -133,6 +134,8 @@ public final class LogWorld {
                     },
                     LogWorld::fail)));
     until(() -> registry != null);
+    // The journal prepares its first file.
+    world.runFor(5);
   }
 
   /// Lets the log's loop unload idle logs, and create small ones.
@@ -183,6 +186,17 @@ public final class LogWorld {
     List<PartitionLog.Found> found = new ArrayList<>();
     onLoop(() -> log.findMaxTimestamp(0, Outcome.of(found::add, LogWorld::fail)));
     until(() -> !found.isEmpty());
+  }
+
+  /// Sorts a segment of a directory that is not open.
+  public void sortOnDisk(LogId id, long base) {
+    onDisk(
+        folder -> {
+          try (SegmentFile file = SegmentFile.open(folder, id, base)) {
+            file.sort();
+            return file;
+          }
+        });
   }
 
   /// Lowers the disk's capacity to the space that is in use.

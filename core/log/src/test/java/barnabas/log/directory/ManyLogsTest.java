@@ -27,8 +27,11 @@ class ManyLogsTest {
   private static final int LOGS = 40;
   private static final int FILES_MAX = 8;
 
+  /// The journal's header, its current file and a spare.
+  private static final int JOURNAL_FILES = 3;
+
   /// What a directory needs beside the segments: the journal, and what tasks open for a moment.
-  private static final int OTHER_FILES = 6;
+  private static final int OTHER_FILES = 5 + JOURNAL_FILES;
 
   @Test
   void moreLogsAreWrittenToThanFilesMayBeOpen() {
@@ -43,7 +46,7 @@ class ManyLogsTest {
     }
 
     assertThat(w.heard).doesNotContain("failed").noneMatch(each -> each.startsWith("undone"));
-    assertThat(w.node.disk("d0").openFiles()).isLessThanOrEqualTo(FILES_MAX + 1);
+    assertThat(w.node.disk("d0").openFiles()).isLessThanOrEqualTo(FILES_MAX + JOURNAL_FILES);
     for (PartitionLog log : logs) {
       w.log = log;
       assertThat(w.records(0, 1_000)).containsExactly("0=a", "1=a", "2=a");
@@ -79,7 +82,7 @@ class ManyLogsTest {
     w.world.runFor(1_000);
 
     assertThat(w.log.segmented().segments().active().hasFile()).isTrue();
-    assertThat(w.node.disk("d0").openFiles()).isLessThanOrEqualTo(FILES_MAX + 1);
+    assertThat(w.node.disk("d0").openFiles()).isLessThanOrEqualTo(FILES_MAX + JOURNAL_FILES);
   }
 
   @Test
@@ -124,7 +127,7 @@ class ManyLogsTest {
       w.log = log;
       assertThat(w.records(0, 1_000)).containsExactly("0=a", "1=a");
     }
-    assertThat(w.node.disk("d0").openFiles()).isLessThanOrEqualTo(FILES_MAX + 1);
+    assertThat(w.node.disk("d0").openFiles()).isLessThanOrEqualTo(FILES_MAX + JOURNAL_FILES);
   }
 
   @Test
@@ -155,7 +158,7 @@ class ManyLogsTest {
     writeToAll(w, logs);
     w.world.runFor(1_000);
 
-    assertThat(w.node.disk("d0").openFiles()).isLessThanOrEqualTo(FILES_MAX + 1);
+    assertThat(w.node.disk("d0").openFiles()).isLessThanOrEqualTo(FILES_MAX + JOURNAL_FILES);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.PartitionLog;
 import barnabas.log.file.LogId;
+import barnabas.log.journal.JournalSettings;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimVolume;
 import java.util.ArrayList;
@@ -97,6 +98,7 @@ final class SaturatedVolumeTest {
   }
 
   private void createLogs(int count) {
+    w.journal = w.journal.withBusyShare(JournalSettings.DEFAULT.busyShare());
     w.start();
     for (int i = 0; i < count; i++) {
       w.create(new LogId(LogWorld.LOG.topicId(), 10 + i));

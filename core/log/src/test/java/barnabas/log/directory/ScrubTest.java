@@ -37,9 +37,8 @@ class ScrubTest {
   @Test
   void soundRecordsAreNeverTakenForDamaged() {
     written(RECORDS);
-
+    w.checkpoint();
     pass(3 * INTERVAL_MS);
-
     assertThat(w.node.meter().value("log_scrub_read_bytes")).isGreaterThan(2L * RECORDS * 4_000);
     assertThat(w.node.meter().value("log_scrub_damages")).isZero();
     assertThat(w.records(0, 50_000)).hasSize(RECORDS);

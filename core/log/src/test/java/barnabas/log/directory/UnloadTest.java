@@ -33,14 +33,15 @@ class UnloadTest extends UnloadFixture {
     w.create(LOG);
     append("a");
     w.world.runFor(200_000);
-    w.stopAndStart();
-
+    w.stop();
     assertThat(w.medium().list("")).doesNotContain(SummaryFile.NAME, SummaryFile.SMALL_LOGS);
     assertThat(journalVersion()).isEqualTo(4);
+    w.restart();
 
     w.crowd();
     unload();
     w.until(() -> w.medium().exists(SummaryFile.NAME));
+    w.stop();
     assertThat(journalVersion()).isEqualTo(5);
   }
 
@@ -49,7 +50,7 @@ class UnloadTest extends UnloadFixture {
     stoppedWith("a");
     w.medium().lose(JournalFormat.FILE);
     w.start();
-
+    w.stop();
     assertThat(journalVersion()).isEqualTo(5);
   }
 

@@ -6,7 +6,6 @@ import barnabas.log.directory.LogWorld;
 import barnabas.log.journal.JournalFormat;
 import barnabas.log.journal.JournalHeader;
 import barnabas.log.journal.JournalHeaders;
-import barnabas.log.journal.JournalRing;
 import barnabas.log.producer.ProducerSnapshot;
 import barnabas.log.producer.ProducerStates;
 import barnabas.record.BatchBuilder;
@@ -93,10 +92,8 @@ class FormatTest {
     new Checkpoint.CleanMark(ChecksummedFile.VERSION, Checkpoint.CLEAN, TAGS).store(folder);
 
     DiskFile ring = folder.openDurable(JournalFormat.FILE);
-    JournalRing.writeHead(
-        ring,
-        Folder.alignedBuffer(Folder.SECTOR_BYTES),
-        tagged(JournalHeaders.read(ring).newest()));
+    tagged(JournalHeaders.read(ring).newest())
+        .write(ring, Folder.alignedBuffer(Folder.SECTOR_BYTES));
     ring.close();
     return true;
   }

@@ -142,7 +142,7 @@ final class JournalTest {
 
   @Test
   void aMutantThatWritesAfterTheHeaderOfACleanStopIsNoticed() throws ReflectiveOperationException {
-    Object test = new Mutant("log.journal.FileChain", "close", "log").create(JournalTest.class);
+    Object test = new Mutant("log.journal.Sorter", "isChanged", "log").create(JournalTest.class);
 
     assertThat(Mutant.fails(test, "anAppendDuringTheStopIsStoredOrRefused")).isTrue();
   }

@@ -46,7 +46,7 @@ final class OverlappingWritesTest {
 
     restart();
 
-    assertThat(rig.replayed).hasSize(1);
+    assertThat(rig.replayed).extracting(JournalFrame::group).containsExactly(1L, 3L);
     assertThat(rig.damages).isEmpty();
   }
 

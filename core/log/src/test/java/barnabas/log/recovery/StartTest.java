@@ -47,7 +47,7 @@ class StartTest {
 
     List<String> read = readAtStart(w);
 
-    assertThat(read).isNotEmpty().containsOnly(LogFiles.segment(LogWorld.LOG, BATCHES));
+    assertThat(read).isNotEmpty().containsOnly(LogFiles.extents(LogWorld.LOG, BATCHES));
     assertThat(w.log.endOffset()).isEqualTo(BATCHES + 1);
   }
 
@@ -118,6 +118,7 @@ class StartTest {
     LogWorld w = killedBehindACheckpoint();
     w.start();
     w.node.kill();
+    w.sortOnDisk(LogWorld.LOG, BATCHES);
     w.medium().flipBit(LogFiles.segment(LogWorld.LOG, BATCHES), 100, 3);
 
     w.start();
@@ -163,7 +164,7 @@ class StartTest {
   /// The segments that are read until the directory is open.
   private static List<String> readAtStart(LogWorld w) {
     return touchedAtStart(w, DiskFaults.Kind.READ).stream()
-        .filter(path -> path.endsWith(".log"))
+        .filter(path -> path.endsWith(".log") || path.endsWith(".extents"))
         .toList();
   }
 

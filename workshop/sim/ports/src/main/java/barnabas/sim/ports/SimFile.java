@@ -117,7 +117,7 @@ public final class SimFile implements LeasedFile {
 
   @Override
   public void resize(long size) throws IOException {
-    requireOpen();
+    requireUsable();
     disk.step(Kind.RESIZE, path, size, 0);
     disk.requireSpace(size - inode.size());
     inode.resize(size);
