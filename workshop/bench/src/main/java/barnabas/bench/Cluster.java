@@ -26,6 +26,7 @@ import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.jspecify.annotations.Nullable;
 
 /// A running three-node cluster of one of the brokers under comparison. Each node is a broker and a
 /// voter. Node ids start at 1.
@@ -45,7 +46,7 @@ final class Cluster implements AutoCloseable {
   private final LocalCluster nodes;
   private final List<BrokerProcess> processes = new ArrayList<>();
   private final List<CloudVolume> volumes = new ArrayList<>();
-  private final Admin admin;
+  private @Nullable Admin admin;
 
   /// @param name of the contender, as on the command line
   /// @param folder empty, for all that the nodes write
@@ -60,7 +61,6 @@ final class Cluster implements AutoCloseable {
     for (int id = 1; id <= NODES; id++) {
       launch(id);
     }
-    this.admin = Admin.create(clientSettings());
   }
 
   private void launch(int id) throws IOException, InterruptedException {
@@ -69,15 +69,32 @@ final class Cluster implements AutoCloseable {
     if (volume != null) {
       volumes.add(volume);
     }
-    List<String> settings = Stream.concat(settings(id).stream(), moreSettings.stream()).toList();
-    Contender own = Contender.node(contender, options, settings);
+    Contender own = contender(id);
     processes.add(new BrokerProcess(nodes.add(own.distribution(), log, "", own.settings())));
+  }
+
+  private Contender contender(int id) {
+    if (isFloor()) {
+      List<Integer> followers =
+          IntStream.rangeClosed(1, NODES)
+              .filter(other -> other != id)
+              .mapToObj(other -> address(other).getPort())
+              .toList();
+      return Contender.floor(options, address(id).getPort(), dataFolder(id), followers);
+    }
+    return Contender.node(
+        contender, options, Stream.concat(settings(id).stream(), moreSettings.stream()).toList());
+  }
+
+  /// The floor has no topics and no controller. Each node replicates what its clients send.
+  private boolean isFloor() {
+    return contender.equals("floor");
   }
 
   /// Adds a broker without a vote. It stays, so no other row can follow.
   void addFourth() throws IOException, InterruptedException {
     launch(FOURTH);
-    await("the fourth broker", () -> admin.describeCluster().nodes().get().size() == FOURTH);
+    await("the fourth broker", () -> admin().describeCluster().nodes().get().size() == FOURTH);
   }
 
   /// The same for all contenders. No timeout that bears on a fail-over is among them.
@@ -118,10 +135,14 @@ final class Cluster implements AutoCloseable {
   }
 
   String name() {
-    return Contender.node(contender, options, moreSettings).name();
+    return contender(1).name();
   }
 
+  /// Connects on first use, since the floor can't serve it.
   Admin admin() {
+    if (admin == null) {
+      admin = Admin.create(clientSettings());
+    }
     return admin;
   }
 
@@ -136,7 +157,7 @@ final class Cluster implements AutoCloseable {
   }
 
   int controller() throws InterruptedException, ExecutionException {
-    return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+    return admin().describeMetadataQuorum().quorumInfo().get().leaderId();
   }
 
   /// Creates a topic with a replica on every node, and waits until each partition accepts records.
@@ -169,7 +190,9 @@ final class Cluster implements AutoCloseable {
       Collections.rotate(replicas.subList(1, NODES), partition);
       assignment.put(partition, replicas);
     }
-    admin.createTopics(List.of(new NewTopic(topic, assignment).configs(configs))).all().get();
+    if (!isFloor()) {
+      admin().createTopics(List.of(new NewTopic(topic, assignment).configs(configs))).all().get();
+    }
     for (int first = 0; first < partitions; first += each) {
       InetSocketAddress leader = address(1 + first / each);
       int led = Math.min(each, partitions - first);
@@ -185,7 +208,11 @@ final class Cluster implements AutoCloseable {
 
   /// Deletes a topic, and waits until the disk is through with that.
   void delete(String topic) throws IOException, InterruptedException, ExecutionException {
-    admin.deleteTopics(List.of(topic)).all().get();
+    if (isFloor()) {
+      Load.exchange(address(1), Requests.deleteTopics(List.of(topic)), 1, Responses::deleted);
+    } else {
+      admin().deleteTopics(List.of(topic)).all().get();
+    }
     MeasurementContext.pause(1);
     for (int id = 1; id <= NODES; id++) {
       Path own = folder(id);
@@ -207,24 +234,28 @@ final class Cluster implements AutoCloseable {
         processes.set(id - 1, new BrokerProcess(nodes.node(id)));
       }
     }
-    await("all brokers", () -> admin.describeCluster().nodes().get().size() == processes.size());
+    await("all brokers", () -> admin().describeCluster().nodes().get().size() == processes.size());
     await("replicas in sync", () -> partitions().allMatch(each -> each.isr().size() == NODES));
   }
 
   /// The same, and until the preferred replicas lead.
   void makeWhole() throws IOException, InterruptedException {
+    if (isFloor()) {
+      return;
+    }
     bringInSync();
     await(
         "the preferred leaders",
         () -> {
-          admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
+          admin().electLeaders(ElectionType.PREFERRED, null).partitions().get();
           return partitions().allMatch(each -> each.replicas().getFirst().equals(each.leader()));
         });
   }
 
   private Stream<TopicPartitionInfo> partitions() throws InterruptedException, ExecutionException {
-    Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
-    return admin.describeTopics(names).allTopicNames().get().values().stream()
+    Set<String> names =
+        admin().listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+    return admin().describeTopics(names).allTopicNames().get().values().stream()
         .flatMap(topic -> topic.partitions().stream());
   }
 
@@ -247,7 +278,9 @@ final class Cluster implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    admin.close(Duration.ZERO);
+    if (admin != null) {
+      admin.close(Duration.ZERO);
+    }
     nodes.close();
     for (CloudVolume volume : volumes) {
       volume.close();

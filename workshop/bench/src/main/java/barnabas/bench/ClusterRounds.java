@@ -17,8 +17,8 @@ record ClusterRounds(Options options, Path scratch, Results results) {
 
   void run() throws IOException, InterruptedException {
     for (ClusterRow row : options.clusterRows()) {
-      if (results.begin(row.name(), options.brokers())) {
-        for (String name : options.brokers()) {
+      if (results.begin(row.name(), options.contendersOf(row))) {
+        for (String name : options.contendersOf(row)) {
           run(row, name);
         }
         results.finish(row.name());

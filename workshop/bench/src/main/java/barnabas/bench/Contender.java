@@ -2,7 +2,6 @@ package barnabas.bench;
 
 import static barnabas.harness.Program.with;
 
-import barnabas.bench.bare.BareServer;
 import barnabas.harness.ApacheKafka;
 import barnabas.harness.Distribution;
 import java.io.IOException;
@@ -21,8 +20,7 @@ record Contender(String name, boolean isSynced, Distribution distribution, List<
   static final String BARNABAS = "Barnabas";
   static final String BEFORE = "Barnabas before";
   static final String RELAXED = "Barnabas, relaxed";
-  static final String BARE = "bare server";
-  static final String BARE_CACHED = "bare server, page cache";
+  static final String FLOOR = "the floor";
 
   /// The names in the tables, by the names on the command line.
   static final Map<String, String> NAMES =
@@ -37,10 +35,8 @@ record Contender(String name, boolean isSynced, Distribution distribution, List<
           BEFORE,
           "relaxed",
           RELAXED,
-          "bare",
-          BARE,
-          "bare-cached",
-          BARE_CACHED);
+          "floor",
+          FLOOR);
 
   /// @param name as on the command line
   /// @param folder empty, for all that it writes
@@ -50,8 +46,8 @@ record Contender(String name, boolean isSynced, Distribution distribution, List<
       String name, Options options, Path folder, @Nullable Tls tls, List<String> moreSettings)
       throws IOException {
     int port = options.portOf(name);
-    if (name.startsWith("bare")) {
-      return bare(name.equals("bare-cached"), options, port, folder);
+    if (name.equals("floor")) {
+      return floor(options, port, folder.resolve("data"), List.of());
     }
     List<String> plain =
         name.startsWith("kafka")
@@ -80,20 +76,11 @@ record Contender(String name, boolean isSynced, Distribution distribution, List<
     };
   }
 
-  private static Contender bare(boolean cached, Options options, int port, Path folder)
-      throws IOException {
-    List<String> start =
-        List.of(
-            options.jdk().resolve("bin/java").toString(),
-            "-XX:+UseSerialGC",
-            "-cp",
-            System.getProperty("java.class.path"),
-            BareServer.class.getName(),
-            String.valueOf(port),
-            folder.resolve("data").toString(),
-            String.valueOf(Retention.ofThisMachine().bytes()),
-            String.valueOf(cached));
-    return new Contender(cached ? BARE_CACHED : BARE, true, Distribution.of(start), List.of());
+  /// `bare-log.c`, which the script has compiled.
+  static Contender floor(Options options, int port, Path data, List<Integer> followerPorts) {
+    var start = new ArrayList<>(List.of(options.floor().toString(), "" + port, data.toString()));
+    followerPorts.forEach(follower -> start.add("" + follower));
+    return new Contender(FLOOR, true, Distribution.of(start), List.of());
   }
 
   /// Apache Kafka with its defaults: acknowledged records are in the page cache. Only deleted files

@@ -34,11 +34,6 @@ record KafkaProducerRow(int valueBytes, int partitions, String compression) impl
   }
 
   @Override
-  public boolean onlyProduces() {
-    return true;
-  }
-
-  @Override
   public Map<String, Double> measure(MeasurementContext stage, String topic)
       throws IOException, InterruptedException {
     stage.createFilled(topic, partitions);

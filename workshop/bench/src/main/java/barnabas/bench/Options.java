@@ -276,6 +276,11 @@ record Options(
     return kafka.resolveSibling("downloads");
   }
 
+  /// The floor's executable.
+  Path floor() {
+    return kafka.resolveSibling("bare-log");
+  }
+
   private static List<String> only(String text) {
     List<String> only = List.of(text.toLowerCase(Locale.ROOT).split(",", -1));
     for (String contender : only) {
@@ -325,13 +330,18 @@ record Options(
 
   /// The contenders that can serve this row.
   List<String> contendersOf(Row row) {
-    return (row.onlyProduces() ? only : brokers())
+    return (row.runsOnFloor() ? only : brokers())
         .stream().filter(name -> row.runsOnKafka() || !name.startsWith("kafka")).toList();
   }
 
-  /// The contenders other than the bare server.
+  /// The same for a row of a cluster.
+  List<String> contendersOf(ClusterRow row) {
+    return row instanceof ReplicationRow ? only : brokers();
+  }
+
+  /// The contenders other than the floor.
   List<String> brokers() {
-    return only.stream().filter(name -> !name.startsWith("bare")).toList();
+    return only.stream().filter(name -> !name.equals("floor")).toList();
   }
 
   /// How many ports are needed, from `port` on.
@@ -347,7 +357,7 @@ record Options(
 
   /// A tuning step does not need Apache Kafka.
   @Nullable Profile profileOf(String contender) {
-    return profile == null || contender.startsWith("kafka") ? null : new Profile(jdk, profile);
+    return profile == null || contender.matches("kafka.*|floor") ? null : new Profile(jdk, profile);
   }
 
   private static int count(String name, String text) {

@@ -69,7 +69,7 @@ record ProduceRow(
   }
 
   @Override
-  public boolean onlyProduces() {
+  public boolean runsOnFloor() {
     return true;
   }
 

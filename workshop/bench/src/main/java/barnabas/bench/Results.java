@@ -180,12 +180,20 @@ final class Results {
     if (reference != null && !reference.contains(0.0) && !column.equals(compared)) {
       text += ", **×%.2f**".formatted(ratio(line.getOrDefault(column, List.of()), reference));
     }
-    List<Double> synced = line.get(Contender.KAFKA_SYNCED);
-    if (synced != null && !synced.contains(0.0) && column.equals(Contender.BARNABAS)) {
-      text +=
-          ", ×%.2f with both synced".formatted(ratio(line.getOrDefault(column, List.of()), synced));
+    if (column.equals(Contender.BARNABAS)) {
+      text += ratioText(line, Contender.KAFKA_SYNCED, "with both synced");
+      text += ratioText(line, Contender.FLOOR, "of the floor");
     }
     return text;
+  }
+
+  /// Barnabas's ratio to another contender, if that was measured.
+  private String ratioText(Map<String, List<Double>> line, String other, String label) {
+    List<Double> reference = line.get(other);
+    return reference == null || reference.contains(0.0)
+        ? ""
+        : ", ×%.2f %s"
+            .formatted(ratio(line.getOrDefault(Contender.BARNABAS, List.of()), reference), label);
   }
 
   private double ratio(List<Double> rounds, List<Double> reference) {

@@ -29,8 +29,8 @@ interface Row {
     return false;
   }
 
-  /// Whether it only produces, without TLS, so that the bare server can serve it.
-  default boolean onlyProduces() {
+  /// Whether it only sends prebuilt produce requests, without TLS.
+  default boolean runsOnFloor() {
     return false;
   }
 

@@ -237,7 +237,6 @@ final class Packages {
           "barnabas.chaos.tier",
           "barnabas.chaos.soak",
           "barnabas.chaos",
-          "barnabas.bench.bare",
           "barnabas.bench.load",
           "barnabas.bench.output",
           "barnabas.bench",
