@@ -153,7 +153,7 @@ final class Cluster implements AutoCloseable {
   Meter meter() {
     List<Path> folders =
         IntStream.rangeClosed(1, processes.size()).mapToObj(this::dataFolder).toList();
-    return new Meter(processes(), List.of(), folders, options.volume());
+    return new Meter(processes(), List.of(), folders, options.volume(), contender(1).isSynced());
   }
 
   int controller() throws InterruptedException, ExecutionException {

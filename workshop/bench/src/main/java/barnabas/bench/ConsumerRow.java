@@ -4,14 +4,11 @@ import barnabas.bench.load.LeanConsumer;
 import barnabas.bench.load.LeanProducer;
 import barnabas.harness.Program;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /// Measures a consumer that reads six partitions in order, at some distance from their ends. Only
 /// the first reader of a backlog is measured: it brings the records into memory for the next.
@@ -131,23 +128,15 @@ record ConsumerRow(Position position) implements Row {
             PARTITIONS, PRODUCER_CONNECTIONS, BATCH_RECORDS, VALUE_BYTES, bytesPerSecond));
   }
 
-  /// Drops the broker's segments from the page cache. The rest of the machine's cache stays.
+  /// Drops the broker's files from the page cache, except for small ones, which would take long.
+  /// The rest of the machine's cache stays.
   static void evict(Path data) throws IOException, InterruptedException {
-    var segments = new ArrayList<Path>();
-    try (Stream<Path> folders = Files.list(data)) {
-      for (Path folder : folders.filter(Files::isDirectory).toList()) {
-        try (Stream<Path> files = Files.list(folder)) {
-          files.filter(file -> file.toString().endsWith(".log")).forEach(segments::add);
-        }
-      }
-    }
-    if (segments.isEmpty()) {
-      throw new IOException("no segment in " + data);
-    }
-    for (Path segment : segments) {
-      // With these options, GNU dd only calls posix_fadvise(DONTNEED) for the whole file.
-      Program.output("dd", "if=" + segment, "iflag=nocache", "count=0", "status=none");
-    }
+    // With these options, GNU dd only calls posix_fadvise(DONTNEED) for the whole file.
+    String evict =
+        "-ignore_readdir_race -type f -size +256k -exec dd if={} iflag=nocache count=0 ;";
+    Program.output(
+        Program.with(List.of("find", data.toString()), evict.split(" ", -1))
+            .toArray(String[]::new));
   }
 
   private static Map<String, Double> figures(Meter.Usage usage, long readBytes, long writtenBytes) {

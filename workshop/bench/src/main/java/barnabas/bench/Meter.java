@@ -23,11 +23,13 @@ import org.jspecify.annotations.Nullable;
 /// @param idle the other contenders, whose CPU time does not count
 /// @param dataFolders of the brokers under load
 /// @param volume of each broker; null for the local disk
+/// @param isSynced whether the brokers sync a record before they acknowledge it
 record Meter(
     List<BrokerProcess> brokers,
     List<BrokerProcess> idle,
     List<Path> dataFolders,
-    CloudVolume.@Nullable Type volume) {
+    CloudVolume.@Nullable Type volume,
+    boolean isSynced) {
   static final String WRITTEN_PER_BYTE = "bytes to the device per byte";
   static final String BANDWIDTH_SHARE = "share of the volume's bandwidth";
 
@@ -97,9 +99,9 @@ record Meter(
 
   /// Writes the volumes' dirty pages back. A load calls this before [#begin] and before [#end], so
   /// that its period includes the write-back of its own records and of no others. On the local
-  /// disk, [Retention] has that purpose.
+  /// disk, [Retention] has that purpose. A synced broker's later writes are not waited for.
   void flushVolumes() throws IOException, InterruptedException {
-    if (volume != null) {
+    if (volume != null && !isSynced) {
       for (Path folder : dataFolders) {
         Program.output("sync", "--file-system", folder.toString());
       }

@@ -195,7 +195,12 @@ final class Rounds {
         new InetSocketAddress("127.0.0.1", options.portOf(own.name)),
         own.tls,
         machine,
-        new Meter(List.of(own.broker), idle, List.of(own.folder.resolve("data")), options.volume()),
+        new Meter(
+            List.of(own.broker),
+            idle,
+            List.of(own.folder.resolve("data")),
+            options.volume(),
+            own.contender.isSynced()),
         retention,
         options.timing(row.isThroughput(), round),
         options);

@@ -170,18 +170,26 @@ public final class Requests {
 
   /// A batch of records without keys, whose values don't compress.
   public static MemoryRecords batch(int records, int valueBytes) {
-    return batch(records, valueBytes, i -> null);
+    return batch(records, valueBytes, 42);
+  }
+
+  /// The same with other values for each seed.
+  static MemoryRecords batch(int records, int valueBytes, int seed) {
+    return batch(records, valueBytes, seed, _ -> null);
   }
 
   /// The same with the keys from `firstKey` on.
   public static MemoryRecords keyedBatch(int firstKey, int records, int valueBytes) {
     return batch(
-        records, valueBytes, i -> ByteBuffer.allocate(Integer.BYTES).putInt(firstKey + i).array());
+        records,
+        valueBytes,
+        firstKey,
+        i -> ByteBuffer.allocate(Integer.BYTES).putInt(firstKey + i).array());
   }
 
   private static MemoryRecords batch(
-      int records, int valueBytes, IntFunction<byte @Nullable []> key) {
-    var random = new Random(42);
+      int records, int valueBytes, int seed, IntFunction<byte @Nullable []> key) {
+    var random = new Random(seed);
     long now = System.currentTimeMillis();
     var made = new SimpleRecord[records];
     for (int i = 0; i < records; i++) {

@@ -2,6 +2,7 @@ package barnabas.bench.load;
 
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ObjLongConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -11,8 +12,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /// An open-loop load: Kafka's Java producer with default settings, fed at a fixed rate regardless
-/// of responses. Each record starts with its scheduled send time. Latency is measured from that
-/// time, so it includes any delay in sending.
+/// of responses. Each record has its scheduled send time, and then random bytes. Latency is
+/// measured from that time, so it includes any delay in sending.
 public final class SteadyProducer implements AutoCloseable {
   private static final int RECORD_BYTES = 1 << 10;
 
@@ -79,6 +80,7 @@ public final class SteadyProducer implements AutoCloseable {
         LockSupport.parkNanos(early);
       }
       byte[] value = new byte[recordBytes];
+      ThreadLocalRandom.current().nextBytes(value);
       ByteBuffer.wrap(value).putLong(due);
       byte[] key = keys == 0 ? null : ByteBuffer.allocate(Long.BYTES).putLong(sent % keys).array();
       var _ =

@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -22,11 +22,13 @@ public sealed interface Values {
   List<MemoryRecords> batches(int count, int records, Path downloads)
       throws IOException, InterruptedException;
 
-  /// Random bytes, which are the same in each batch.
+  /// Random bytes, which differ between batches, so that several batches don't compress either.
   record RandomBytes(int valueBytes) implements Values {
     @Override
     public List<MemoryRecords> batches(int count, int records, Path downloads) {
-      return Collections.nCopies(count, Requests.batch(records, valueBytes));
+      return IntStream.range(0, count)
+          .mapToObj(seed -> Requests.batch(records, valueBytes, seed))
+          .toList();
     }
   }
 
