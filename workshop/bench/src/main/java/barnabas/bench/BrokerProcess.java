@@ -21,7 +21,7 @@ final class BrokerProcess implements AutoCloseable {
   private static final int STOP_SECONDS_MAX = 120;
 
   private final Node node;
-  private final CpuClock clock;
+  private CpuClock clock;
   private @Nullable Profile profile;
   private Map<Path, Double> compilersBefore = Map.of();
   private double cpuSecondsBefore;
@@ -31,6 +31,11 @@ final class BrokerProcess implements AutoCloseable {
   BrokerProcess(Node node) throws IOException {
     this.node = node.start();
     this.clock = new CpuClock(node.pid());
+  }
+
+  /// Starts the node again, after it has ended.
+  void restart() throws IOException {
+    clock = new CpuClock(node.start().pid());
   }
 
   /// Records what [#beginMeasuring] and [#endMeasuring] enclose from now on; null for nothing.

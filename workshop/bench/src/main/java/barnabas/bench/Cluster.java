@@ -4,6 +4,7 @@ import barnabas.bench.load.Requests;
 import barnabas.bench.load.Responses;
 import barnabas.harness.CloudVolume;
 import barnabas.harness.LocalCluster;
+import barnabas.harness.Program;
 import barnabas.harness.Wait;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,10 +20,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -35,6 +38,12 @@ final class Cluster implements AutoCloseable {
 
   /// The id of the broker that may be added.
   static final int FOURTH = 4;
+
+  /// Apache Kafka refuses a request that makes more than 10,000 metadata records.
+  private static final int CREATED_PARTITIONS_MAX = 5_000;
+
+  /// The address to which `far-nodes` delays all packets.
+  private static final String FAR_HOST = "127.0.2.1";
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
@@ -57,7 +66,10 @@ final class Cluster implements AutoCloseable {
     this.options = options;
     this.folder = folder;
     this.moreSettings = moreSettings;
-    this.nodes = new LocalCluster(addresses(FOURTH, 0), addresses(NODES, 1));
+    this.nodes =
+        new LocalCluster(
+            addresses("127.0.0.1", FOURTH, 0),
+            addresses(isFar() ? FAR_HOST : "127.0.0.1", NODES, 1));
     for (int id = 1; id <= NODES; id++) {
       launch(id);
     }
@@ -70,7 +82,12 @@ final class Cluster implements AutoCloseable {
       volumes.add(volume);
     }
     Contender own = contender(id);
-    processes.add(new BrokerProcess(nodes.add(own.distribution(), log, "", own.settings())));
+    String far = isFar() ? ",FAR://" + addresses(FAR_HOST, FOURTH, 2 * FOURTH).get(id - 1) : "";
+    processes.add(new BrokerProcess(nodes.add(own.distribution(), log, far, own.settings())));
+  }
+
+  private boolean isFar() {
+    return options.parameters().roundTripMs().isPresent();
   }
 
   private Contender contender(int id) {
@@ -99,17 +116,24 @@ final class Cluster implements AutoCloseable {
 
   /// The same for all contenders. No timeout that bears on a fail-over is among them.
   private List<String> settings(int id) {
-    return List.of(
-        "log.dirs=" + dataFolder(id),
-        "log.segment.delete.delay.ms=1000",
-        "group.initial.rebalance.delay.ms=0",
-        "auto.create.topics.enable=false",
-        "min.insync.replicas=2");
+    List<String> settings =
+        List.of(
+            "log.dirs=" + dataFolder(id),
+            "log.segment.delete.delay.ms=1000",
+            "group.initial.rebalance.delay.ms=0",
+            "auto.create.topics.enable=false",
+            "min.insync.replicas=2");
+    return isFar()
+        ? Program.with(
+            settings,
+            "inter.broker.listener.name=FAR",
+            "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,FAR:PLAINTEXT")
+        : settings;
   }
 
-  private List<String> addresses(int count, int portOffset) {
+  private List<String> addresses(String host, int count, int portOffset) {
     return IntStream.rangeClosed(1, count)
-        .mapToObj(id -> "127.0.0.1:" + (address(id).getPort() + portOffset))
+        .mapToObj(id -> host + ":" + (address(id).getPort() + portOffset))
         .toList();
   }
 
@@ -167,11 +191,18 @@ final class Cluster implements AutoCloseable {
     create(topic, NODES * each, Map.of());
   }
 
-  /// The same with [Retention]. Fills the topic if the measurement is sustained.
-  void createFilled(String topic, int partitions, Timing timing)
+  /// The same with [Retention].
+  Retention createWithRetention(String topic, int partitions)
       throws IOException, InterruptedException, ExecutionException {
     Retention retention = Retention.ofThisMachine().dividedAmong(NODES);
     create(topic, partitions, retention.topicConfigs(partitions));
+    return retention;
+  }
+
+  /// The same, and fills the topic if the measurement is sustained.
+  void createFilled(String topic, int partitions, Timing timing)
+      throws IOException, InterruptedException, ExecutionException {
+    Retention retention = createWithRetention(topic, partitions);
     int each = Math.ceilDiv(partitions, NODES);
     for (int first = 0; first < partitions && timing.isSustained(); first += each) {
       int led = Math.min(each, partitions - first);
@@ -183,15 +214,15 @@ final class Cluster implements AutoCloseable {
   private void create(String topic, int partitions, Map<String, String> configs)
       throws IOException, InterruptedException, ExecutionException {
     int each = Math.ceilDiv(partitions, NODES);
-    var assignment = new HashMap<Integer, List<Integer>>();
+    var assignment = new ArrayList<List<Integer>>();
     for (int partition = 0; partition < partitions; partition++) {
       var replicas = new ArrayList<>(IntStream.rangeClosed(1, NODES).boxed().toList());
       Collections.rotate(replicas, -(partition / each));
       Collections.rotate(replicas.subList(1, NODES), partition);
-      assignment.put(partition, replicas);
+      assignment.add(replicas);
     }
     if (!isFloor()) {
-      admin().createTopics(List.of(new NewTopic(topic, assignment).configs(configs))).all().get();
+      create(topic, assignment, configs);
     }
     for (int first = 0; first < partitions; first += each) {
       InetSocketAddress leader = address(1 + first / each);
@@ -203,6 +234,21 @@ final class Cluster implements AutoCloseable {
             Load.exchange(leader, request, 1, Responses::produced);
             return true;
           });
+    }
+  }
+
+  private void create(String topic, List<List<Integer>> assignment, Map<String, String> configs)
+      throws InterruptedException, ExecutionException {
+    int first = Math.min(assignment.size(), CREATED_PARTITIONS_MAX);
+    var replicas =
+        IntStream.range(0, first)
+            .boxed()
+            .collect(Collectors.toMap(index -> index, assignment::get));
+    admin().createTopics(List.of(new NewTopic(topic, replicas).configs(configs))).all().get();
+    if (first < assignment.size()) {
+      var rest =
+          NewPartitions.increaseTo(assignment.size(), assignment.subList(first, assignment.size()));
+      admin().createPartitions(Map.of(topic, rest)).all().get();
     }
   }
 

@@ -33,11 +33,11 @@ record ClusterRounds(Options options, Path scratch, Results results) {
       try {
         if (row.warmsUp(options) && !options.isQuick()) {
           for (int round = 0; WarmUp.needsRound(round, cluster.meter().measured()); round--) {
-            measure(cluster, row, round);
+            measure(cluster, row.after(results, options), contender, round);
           }
         }
         for (int round = 1; round <= row.rounds(options); round++) {
-          measure(cluster, row, round);
+          measure(cluster, row.after(results, options), contender, round);
         }
       } catch (IOException
           | UncheckedIOException
@@ -51,12 +51,13 @@ record ClusterRounds(Options options, Path scratch, Results results) {
     MeasurementContext.settle();
   }
 
-  private void measure(Cluster cluster, ClusterRow row, int round)
+  private void measure(Cluster cluster, ClusterRow row, String contender, int round)
       throws IOException, InterruptedException, ExecutionException {
     cluster.makeWhole();
     if (row.isLoad() && round > 0) {
       results.machine(Rounds.baseline(options, scratch, List.of()));
     }
+    cluster.processes().getFirst().profile(round > 0 ? options.profileOf(contender) : null);
     Map<String, Double> figures = row.measure(cluster, options, round);
     if (round > 0) {
       results.row(row.name(), cluster.name(), figures);

@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 sealed interface ClusterRow
     permits ReplicationRow,
         KafkaProducerRow.Replicated,
+        KeyedRecordsRow,
         NodeLossRow,
         MoveRow,
         FailOverRow,
@@ -34,6 +35,11 @@ sealed interface ClusterRow
     return isLoad() ? options.roundsOf(name()) : 1;
   }
 
+  /// The row that is measured, if it depends on the results of earlier rows.
+  default ClusterRow after(Results results, Options options) {
+    return this;
+  }
+
   /// Measures it once, on a healthy cluster.
   ///
   /// @return the results by their labels in the table, which include the unit
@@ -47,7 +53,18 @@ sealed interface ClusterRow
         new ReplicationRow(SIX_BATCHES, 6, 6, 15, 1015),
         new ReplicationRow("RF 3, six connections, 900 KiB", 6, 1, 900, 1015),
         new ReplicationRow("RF 3, 100-B records in batches of 15 KiB", 6, 6, 140, 100),
+        ReplicationRow.SIX_PARTITIONS,
+        ReplicationRow.HUNDRED_PARTITIONS,
+        new ReplicationRow(
+            new ProduceRow(
+                "RF 3, 2 KiB to 37 of 999 partitions, 21 connections", 21, 1, 37, 9, 2, 1000)),
         new KafkaProducerRow.Replicated(new KafkaProducerRow(KafkaProducerRow.KIB, 24)),
+        new KeyedRecordsRow(16, false),
+        new KeyedRecordsRow(16, true),
+        new KeyedRecordsRow(100, false),
+        new KeyedRecordsRow(100, true),
+        new KeyedRecordsRow(10_000, false),
+        new KeyedRecordsRow(10_000, true),
         new NodeLossRow(),
         new FailOverRow("SIGKILL of a leader and coordinator", false),
         new FailOverRow("SIGKILL of one that is also the controller", true),

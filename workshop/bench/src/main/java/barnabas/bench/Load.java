@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A closed-loop load generator for prebuilt requests: each connection sends its next request when
 /// a response arrives. It uses few threads, to leave the CPU to the broker.
@@ -71,24 +72,29 @@ final class Load implements AutoCloseable {
     channel.register(driver.selector, SelectionKey.OP_READ, link);
   }
 
-  /// Adds a connection to a stage's broker, over TLS if the stage has that. Such connections block,
-  /// and are served in turn.
+  /// Adds a connection to a stage's broker, over TLS if the stage has that.
   void connect(
       MeasurementContext stage, List<ByteBuffer> requests, int underWay, ExpectedResponse expected)
       throws IOException {
-    Tls tls = stage.tls();
+    connect(stage.address(), stage.tls(), requests, underWay, expected);
+  }
+
+  /// Connections with TLS block, and are served in turn.
+  void connect(
+      InetSocketAddress address,
+      @Nullable Tls tls,
+      List<ByteBuffer> requests,
+      int underWay,
+      ExpectedResponse expected)
+      throws IOException {
     if (tls == null) {
-      connect(stage.address(), requests, underWay, expected);
+      connect(address, requests, underWay, expected);
       return;
     }
     Driver driver = nextDriver();
     var link =
         new Link(
-            tls.connect(new Socket(), stage.address()),
-            requests,
-            underWay,
-            expected,
-            driver.latencies);
+            tls.connect(new Socket(), address), requests, underWay, expected, driver.latencies);
     links.add(link);
     driver.blocking.add(link);
   }

@@ -66,8 +66,8 @@ public final class Main {
     if (machine != null) {
       machine.write(options, results);
       System.out.printf("%nThe page with the charts is %s%n", machine.page().toAbsolutePath());
-    } else if (options.volume() == null) {
-      Targets.print(Targets.all(), results, System.out);
+    } else {
+      Targets.print(Targets.of(options), results, System.out);
     }
     draw(options, results);
     System.exit(results.isComplete() ? 0 : 1);

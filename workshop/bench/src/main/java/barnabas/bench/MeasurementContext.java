@@ -8,11 +8,19 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /// The context of one measurement: the running broker and the durations.
@@ -58,7 +66,31 @@ record MeasurementContext(
   /// Creates a topic, and waits until each of its partitions has accepted a record.
   void create(String topic, int partitions, Map<String, String> configs) throws IOException {
     until(Requests.createTopic(topic, partitions, configs), Responses::created);
+    awaitWritable(topic, partitions);
+  }
+
+  /// Waits until each partition has accepted a record.
+  void awaitWritable(String topic, int partitions) throws IOException {
     until(Requests.produce(topic, 0, partitions, Requests.batch(1, 100)), Responses::produced);
+  }
+
+  /// By partition, the earliest or the latest offset.
+  long[] offsets(String topic, int partitions, OffsetSpec which)
+      throws IOException, InterruptedException {
+    List<TopicPartition> all =
+        IntStream.range(0, partitions).mapToObj(index -> new TopicPartition(topic, index)).toList();
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrapServers()))) {
+      var found =
+          admin
+              .listOffsets(all.stream().collect(Collectors.toMap(each -> each, _ -> which)))
+              .all()
+              .get();
+      return all.stream()
+          .mapToLong(each -> Objects.requireNonNull(found.get(each)).offset())
+          .toArray();
+    } catch (ExecutionException refused) {
+      throw new IOException(refused);
+    }
   }
 
   /// Creates a topic with [Retention], and fills it if the measurement is sustained.

@@ -8,10 +8,12 @@ import barnabas.harness.CloudVolume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// @param stored the results of earlier runs, to which this run adds
 /// @param volume the emulated volume that each broker gets; null for the local disk
 /// @param folder in which the brokers keep their data
+/// @param parameters what only some rows use
 /// @param machine the selection of `--machine`, which is measured in place of the table
 record Options(
     String launcher,
@@ -60,6 +63,7 @@ record Options(
     @Nullable ResultsFile stored,
     CloudVolume.@Nullable Type volume,
     Path folder,
+    Parameters parameters,
     @Nullable MachineReport machine) {
 
   /// For clients, for Apache Kafka's controller, and for clients with TLS.
@@ -106,6 +110,9 @@ record Options(
           "volume",
           "folder",
           "machine",
+          "size",
+          "rate",
+          "round-trip",
           "throttle");
 
   /// @throws IllegalArgumentException with a line for the user
@@ -151,8 +158,9 @@ record Options(
     if (TARGETS.equals(given.get("rows")) && !given.containsKey("nodes")) {
       clusterRows = chosen(ClusterRow.all(), ClusterRow::name, TARGETS);
     }
-    if (profile != null && rows.size() != 1) {
-      throw new IllegalArgumentException("--profile needs exactly one row, not " + rows.size());
+    int selected = rows.size() + clusterRows.size();
+    if (profile != null && selected != 1) {
+      throw new IllegalArgumentException("--profile needs exactly one row, not " + selected);
     }
     CloudVolume.Type volume = volume(given);
     String throughputSeconds = volume == null && machine == null ? "30" : "10";
@@ -179,7 +187,23 @@ record Options(
         given.containsKey("results") ? new ResultsFile(output(given.get("results"))) : null,
         volume,
         folder(given.getOrDefault("folder", System.getProperty("java.io.tmpdir"))),
+        parameters(given),
         machine);
+  }
+
+  private static Parameters parameters(Map<String, String> given) {
+    if (given.containsKey("round-trip")) {
+      refuseBeside(given, "round-trip", "results");
+      if (clusterRows(given).isEmpty() || given.getOrDefault("only", "").contains("floor")) {
+        throw new IllegalArgumentException("--round-trip needs --nodes 3, and no floor");
+      }
+    }
+    String rate = given.get("rate");
+    return new Parameters(
+        decimal(given, "seconds"),
+        decimal(given, "size"),
+        rate == null ? OptionalInt.empty() : OptionalInt.of(count("rate", rate)),
+        decimal(given, "round-trip"));
   }
 
   private static @Nullable MachineReport machine(Map<String, String> given) {
@@ -224,6 +248,7 @@ record Options(
         stored,
         otherVolume,
         folder,
+        parameters,
         machine);
   }
 
@@ -313,7 +338,7 @@ record Options(
     boolean isSustained =
         isThroughput && round > 0 && wanted >= SUSTAINED_SECONDS_MIN && !turns.alternate();
     // A volume allows few dirty pages, so write-back runs without a long fill.
-    return new Timing(warmSeconds, wanted, isSustained && volume == null, round == 0);
+    return new Timing(warmSeconds, wanted, isSustained && volume == null, round);
   }
 
   private static Turns turns(Map<String, String> given) {
@@ -368,6 +393,11 @@ record Options(
     return Integer.parseInt(text);
   }
 
+  private static OptionalDouble decimal(Map<String, String> given, String name) {
+    String text = given.get(name);
+    return text == null ? OptionalDouble.empty() : OptionalDouble.of(decimal(name, text));
+  }
+
   private static double decimal(String name, String text) {
     if (!text.matches("\\d*\\.?\\d+")) {
       throw new IllegalArgumentException("--" + name + " needs a number like 0.5, not " + text);
@@ -417,8 +447,8 @@ record Options(
     if (nodes != Cluster.NODES) {
       throw new IllegalArgumentException("--nodes must be 1 or 3, and 3 with --kills");
     }
-    if (Stream.of("profile", "curves", "soak").anyMatch(given::containsKey)) {
-      throw new IllegalArgumentException("--profile, --curves and --soak are for one node");
+    if (Stream.of("curves", "soak").anyMatch(given::containsKey)) {
+      throw new IllegalArgumentException("--curves and --soak are for one node");
     }
     return chosen(ClusterRow.all(), ClusterRow::name, given.getOrDefault("rows", ""));
   }
@@ -440,8 +470,17 @@ record Options(
     if (text.equals(NONE)) {
       return List.of();
     }
-    boolean inTable = Row.all().stream().anyMatch(row -> matches(row.name(), text));
-    return chosen(inTable ? Row.all() : Curve.rows(), Row::name, text);
+    var table = new ArrayList<>(Row.all());
+    for (String part : text.split("\\|", -1)) {
+      if (part.matches(ProduceRow.RANDOM + "(:(0|[1-9]\\d{0,17}))?")) {
+        int colon = part.indexOf(':');
+        table.add(
+            ProduceRow.random(
+                colon < 0 ? System.nanoTime() : Long.parseLong(part.substring(colon + 1))));
+      }
+    }
+    boolean inTable = table.stream().anyMatch(row -> matches(row.name(), text));
+    return chosen(inTable ? table : Curve.rows(), Row::name, text);
   }
 
   private static <R> List<R> chosen(List<R> among, Function<R, String> name, String text) {

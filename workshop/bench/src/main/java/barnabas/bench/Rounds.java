@@ -63,7 +63,7 @@ final class Rounds {
     Map<String, Double> machine = measureMachine(List.of());
     for (int round = 1; round <= options.roundsOf(row.name()); round++) {
       for (String name : inOrder(options.contendersOf(row), round)) {
-        measure(row, round, start(name, null, List.of()), machine);
+        measure(row, round, start(name, null, row.freshSettings()), machine);
         endAll();
       }
     }

@@ -24,6 +24,11 @@ interface Row {
     return false;
   }
 
+  /// The settings of that broker, each as `key=value`.
+  default List<String> freshSettings() {
+    return List.of();
+  }
+
   /// Whether it measures a rate, which takes longer to become steady than a latency.
   default boolean isThroughput() {
     return false;
@@ -53,7 +58,7 @@ interface Row {
 
   /// All rows, in the order of the table.
   static List<Row> all() {
-    return Stream.of(List.<Row>of(new StartRow()), produceRows(), otherRows())
+    return Stream.of(List.<Row>of(new StartRow()), produceRows(), backlogRows(), otherRows())
         .flatMap(List::stream)
         .toList();
   }
@@ -67,9 +72,9 @@ interface Row {
         new ProduceRow("four connections, 15 KiB to each of six partitions", 4, 1, 6, 15, 1015),
         new ProduceRow("four connections, 900 KiB", 4, 1, 1, 900, 1015),
         new ProduceRow("15 KiB to each of 100 partitions, four connections", 4, 1, 100, 15, 1015),
-        new ProduceRow("15 KiB to 6 partitions, 4 x 5 in flight", 4, 5, 6, 15, 1015),
-        new ProduceRow("15 KiB to 20 of 100 partitions, 4 x 5 in flight", 4, 5, 20, 5, 15, 1015),
-        new ProduceRow("2 KiB to 50 of 1,000 partitions, 20 connections", 20, 1, 50, 20, 2, 1000),
+        ProduceRow.SIX_PARTITIONS,
+        ProduceRow.HUNDRED_PARTITIONS,
+        ProduceRow.THOUSAND_PARTITIONS,
         new ProduceRow(
             "2 KiB of flights to 50 of 1,000 partitions, 20 connections",
             20,
@@ -78,6 +83,16 @@ interface Row {
             20,
             20,
             new Values.Flights()));
+  }
+
+  private static List<Row> backlogRows() {
+    return List.of(
+        new RetentionRow(),
+        new ReplayRow(ProduceRow.HUNDRED_PARTITIONS, true),
+        new ReplayRow(ProduceRow.THOUSAND_PARTITIONS, true),
+        new ReplayRow(ProduceRow.HUNDRED_PARTITIONS, false),
+        new ReplayRow(ProduceRow.THOUSAND_PARTITIONS, false),
+        new RecoveryRow());
   }
 
   private static List<Row> otherRows() {

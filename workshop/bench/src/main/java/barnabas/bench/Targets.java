@@ -10,6 +10,7 @@ import static barnabas.bench.Target.Bound.AT_MOST;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The performance that Barnabas must reach with its default (synced) against Apache Kafka with its
 /// default (not synced), and the table that shows whether it does.
@@ -23,6 +24,24 @@ final class Targets {
   /// The rows that are measured in more rounds than the others.
   static final List<String> HEADLINE_ROWS = List.of(SIX_BATCHES, PIPELINED, LARGE_BATCHES);
 
+  private static final List<Row> LOADS =
+      List.of(
+          ProduceRow.SIX_PARTITIONS, ProduceRow.HUNDRED_PARTITIONS, ProduceRow.THOUSAND_PARTITIONS);
+  private static final List<Integer> KEYED_PARTITIONS = List.of(16, 100, 10_000);
+
+  /// The targets for the disk and the network of a run. A drawn row has those of the other loads.
+  static List<Target> of(Options options) {
+    List<Row> drawn =
+        options.rows().stream().filter(row -> row.name().startsWith(ProduceRow.RANDOM)).toList();
+    if (options.parameters().roundTripMs().isPresent()) {
+      return ofFarNodes();
+    } else if (options.volume() != null) {
+      return ofVolume(Stream.concat(LOADS.stream(), drawn.stream()).toList());
+    }
+    return Stream.concat(all().stream(), ofLoads(drawn).stream()).toList();
+  }
+
+  /// The targets on the local disk.
   static List<Target> all() {
     var all = new ArrayList<Target>();
     all.add(ratio(SIX_BATCHES, MB_PER_SECOND, AT_LEAST, 1.8));
@@ -62,6 +81,9 @@ final class Targets {
     all.add(absolute(new NodeLossRow().name(), RECORDS_PER_SECOND, AT_LEAST, 500_000));
     all.add(ratio(SIX_BATCHES, ProduceRow.RESIDENT, AT_MOST, 0.33));
     all.addAll(ofQueues());
+    all.addAll(ofLoads(LOADS));
+    all.addAll(ofReplicas());
+    all.add(absolute(new RecoveryRow().name(), RecoveryRow.SECONDS, AT_MOST, 5));
     return all;
   }
 
@@ -72,8 +94,7 @@ final class Targets {
 
   /// Prints the targets that were measured, if there are any, and how many hold.
   static void print(List<Target> targets, Results results, PrintStream out) {
-    List<Target> measured =
-        targets.stream().filter(target -> !Double.isNaN(target.value(results))).toList();
+    List<Target> measured = targets.stream().filter(target -> target.isMeasured(results)).toList();
     if (measured.isEmpty()) {
       return;
     }
@@ -88,7 +109,7 @@ final class Targets {
           target.unit(),
           Double.isNaN(kafka) ? "–" : Results.number(kafka),
           Results.number(results.median(target.row(), target.unit(), Contender.BARNABAS)),
-          target.isRatio() ? "×%.2f".formatted(target.value(results)) : "–",
+          target.ratioText(results),
           target.mustText(),
           target.holds(results) ? "yes" : "**no**");
     }
@@ -96,6 +117,54 @@ final class Targets {
     out.printf(
         "%nTargets: %d met, %d missed, %d not measured.%n",
         holding, measured.size() - holding, targets.size() - measured.size());
+  }
+
+  private static List<Target> ofLoads(List<Row> loads) {
+    var all = new ArrayList<Target>();
+    for (Row load : loads) {
+      all.add(ratio(load.name(), MB_PER_SECOND, AT_LEAST, 1.3).or(ofFloor(load.name(), 0.9)));
+      all.add(ratio(load.name(), CPU_PER_GB, AT_MOST, 0.4));
+    }
+    return all;
+  }
+
+  private static List<Target> ofReplicas() {
+    var all = new ArrayList<Target>();
+    all.add(ofFloor(ReplicationRow.SIX_PARTITIONS.name(), 0.7));
+    all.add(ofFloor(ReplicationRow.HUNDRED_PARTITIONS.name(), 0.7));
+    for (int partitions : KEYED_PARTITIONS) {
+      String row = new KeyedRecordsRow(partitions, false).name();
+      all.add(ratio(row, RECORDS_PER_SECOND, AT_LEAST, 1.5));
+      all.add(ratio(row, CPU_PER_GB, AT_MOST, 0.45));
+    }
+    return all;
+  }
+
+  private static List<Target> ofFarNodes() {
+    var all = new ArrayList<Target>();
+    for (int partitions : KEYED_PARTITIONS) {
+      String row = new KeyedRecordsRow(partitions, true).name();
+      all.add(ratio(row, KeyedRecordsRow.ACKNOWLEDGED_P99, AT_MOST, 1));
+      all.add(ratio(row, KeyedRecordsRow.END_TO_END_P99, AT_MOST, 1));
+    }
+    return all;
+  }
+
+  private static List<Target> ofVolume(List<Row> loads) {
+    var all = new ArrayList<Target>();
+    for (Row load : loads) {
+      all.add(ofFloor(load.name(), 0.9));
+      all.add(absolute(load.name(), WRITTEN_PER_BYTE, AT_MOST, 1.2));
+    }
+    all.add(absolute(new RetentionRow().name(), Meter.BANDWIDTH_SHARE, AT_LEAST, 0.8));
+    all.add(absolute(new RetentionRow().name(), RetentionRow.EXCESS, AT_MOST, 10));
+    for (ProduceRow load : List.of(ProduceRow.HUNDRED_PARTITIONS, ProduceRow.THOUSAND_PARTITIONS)) {
+      String row = new ReplayRow(load, true).name();
+      all.add(absolute(row, Meter.BANDWIDTH_SHARE, AT_LEAST, 0.6));
+      all.add(absolute(row, ReplayRow.P99_BESIDE, AT_MOST, 15));
+    }
+    all.add(absolute(new RecoveryRow().name(), RecoveryRow.SECONDS, AT_MOST, 5));
+    return all;
   }
 
   private static List<Target> ofQueues() {
@@ -115,6 +184,10 @@ final class Targets {
 
   private static Target ratio(String row, String unit, Target.Bound bound, double must) {
     return new Target(row, unit, true, bound, must);
+  }
+
+  private static Target ofFloor(String row, double share) {
+    return new Target(row, MB_PER_SECOND, Contender.FLOOR, AT_LEAST, share, null);
   }
 
   private static Target absolute(String row, String unit, Target.Bound bound, double must) {

@@ -53,6 +53,32 @@ class TargetsTest {
   }
 
   @Test
+  void aLoadMayMeetItsRateBesideTheFloorInstead() throws IOException {
+    String row = ProduceRow.SIX_PARTITIONS.name();
+    var results = new Results(false, null);
+    results.row(row, Contender.KAFKA, Map.of(Row.MB_PER_SECOND, 100.0));
+    results.row(row, Contender.BARNABAS, Map.of(Row.MB_PER_SECOND, 114.0));
+    results.row(row, Contender.FLOOR, Map.of(Row.MB_PER_SECOND, 120.0));
+    var out = new ByteArrayOutputStream();
+
+    Targets.print(Targets.all(), results, new PrintStream(out, true, UTF_8));
+
+    assertThat(out.toString(UTF_8))
+        .contains("| ×1.14, ×0.95 of the floor | ≥ ×1.3 or ≥ ×0.9 of the floor | yes |");
+  }
+
+  @Test
+  void aDrawnLoadIsRepeatableAndHasTheTargetsOfItsDisk() {
+    Options options = Options.parse(new String[] {"--volume", "gp3", "--rows", "random:7"});
+
+    assertThat(options.rows()).containsExactly(ProduceRow.random(7));
+    assertThat(Targets.of(options))
+        .filteredOn(target -> target.row().startsWith("random:7,"))
+        .map(Target::unit)
+        .containsExactly(Row.MB_PER_SECOND, Meter.WRITTEN_PER_BYTE);
+  }
+
+  @Test
   void theChartShowsOnlyFiguresThatBothBrokersHave() throws IOException {
     var results = new Results(false, null);
     results.row(Targets.PIPELINED, Contender.KAFKA, Map.of(Row.MB_PER_SECOND, 100.0));

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -24,12 +25,20 @@ public final class LeanConsumer implements AutoCloseable {
   private static final double STALL_SECONDS_MAX = 60;
 
   private final String topic;
+  private final IntPredicate assigned;
   private final AtomicLongArray offsets;
   private final AtomicLong bytes = new AtomicLong();
   private final LeaderConnections connections;
 
   /// @param startOffsets by partition
   public LeanConsumer(List<InetSocketAddress> nodes, String topic, long[] startOffsets) {
+    this(nodes, topic, startOffsets, _ -> true);
+  }
+
+  /// The same for only some of the partitions.
+  public LeanConsumer(
+      List<InetSocketAddress> nodes, String topic, long[] startOffsets, IntPredicate assigned) {
+    this.assigned = assigned;
     this.topic = topic;
     this.offsets = new AtomicLongArray(startOffsets);
     this.connections = new LeaderConnections(nodes, 1, topic, Fetch::new);
@@ -55,7 +64,9 @@ public final class LeanConsumer implements AutoCloseable {
   /// Waits until each partition is read up to its given offset.
   public void await(long[] endOffsets) throws IOException {
     long progressNanos = System.nanoTime();
-    while (IntStream.range(0, endOffsets.length).anyMatch(i -> offsets.get(i) < endOffsets[i])) {
+    while (IntStream.range(0, endOffsets.length)
+        .filter(assigned)
+        .anyMatch(i -> offsets.get(i) < endOffsets[i])) {
       long before = bytes();
       LockSupport.parkNanos(POLL_NANOS);
       if (bytes() > before) {
@@ -75,7 +86,8 @@ public final class LeanConsumer implements AutoCloseable {
   private final class Fetch implements LeaderConnections.Exchange {
     @Override
     public ByteBuffer request(List<Integer> led) {
-      return Requests.fetch(topic, led, offsets::get, PARTITION_BYTES_MAX);
+      return Requests.fetch(
+          topic, led.stream().filter(assigned::test).toList(), offsets::get, PARTITION_BYTES_MAX);
     }
 
     @Override

@@ -25,11 +25,16 @@ public final class Reader implements AutoCloseable {
   private volatile boolean finished;
 
   public Reader(String bootstrapServers, String topic, String group) {
+    this(bootstrapServers, topic, group, "earliest");
+  }
+
+  /// @param start the value of `auto.offset.reset`
+  public Reader(String bootstrapServers, String topic, String group, String start) {
     Map<String, Object> configs =
         Map.of(
             "bootstrap.servers", bootstrapServers,
             "group.id", group,
-            "auto.offset.reset", "earliest");
+            "auto.offset.reset", start);
     thread = Thread.ofPlatform().name(group).start(() -> read(configs, topic));
   }
 
@@ -49,6 +54,11 @@ public final class Reader implements AutoCloseable {
         received.addAndGet(records.count());
       }
     }
+  }
+
+  /// The number of records that have arrived.
+  public long records() {
+    return received.get();
   }
 
   /// Waits until this many records have arrived in total.

@@ -35,6 +35,9 @@ public final class Requests {
   static final short METADATA_VERSION = 12;
   static final short LOG_DIRS_VERSION = 4;
 
+  /// As `fetch.max.bytes` of Kafka's consumer.
+  private static final int FETCH_BYTES_MAX = 50 << 20;
+
   private static final int TIMEOUT_MS = 60_000;
   private static final byte TOPIC_RESOURCE = 2;
   private static final byte SET = 0;
@@ -136,7 +139,7 @@ public final class Requests {
         ApiKeys.FETCH,
         FETCH_VERSION,
         new FetchRequestData()
-            .setMaxBytes(bytesMax * partitions.size())
+            .setMaxBytes(Math.min(FETCH_BYTES_MAX, bytesMax * partitions.size()))
             .setMinBytes(1)
             .setMaxWaitMs(500)
             .setSessionId(0)

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// of responses. Each record has its scheduled send time, and then random bytes. Latency is
 /// measured from that time, so it includes any delay in sending.
 public final class SteadyProducer implements AutoCloseable {
-  private static final int RECORD_BYTES = 1 << 10;
+  public static final int RECORD_BYTES = 1 << 10;
+
+  /// A rate at which each record is due as soon as the producer has accepted the previous one.
+  public static final int UNTHROTTLED = Integer.MAX_VALUE;
 
   private final KafkaProducer<byte[], byte[]> producer;
   private final String topic;
@@ -74,7 +77,9 @@ public final class SteadyProducer implements AutoCloseable {
   }
 
   private void send() {
-    for (long next = beganNanos; !ends || next - endNanos < 0; next += intervalNanos) {
+    for (long next = beganNanos;
+        !ends || next - endNanos < 0;
+        next = intervalNanos == 0 ? System.nanoTime() : next + intervalNanos) {
       long due = next;
       for (long early = due - System.nanoTime(); early > 0; early = due - System.nanoTime()) {
         LockSupport.parkNanos(early);
@@ -121,12 +126,15 @@ public final class SteadyProducer implements AutoCloseable {
     end(System.nanoTime());
     thread.join();
     producer.flush();
-    synchronized (this) {
-      if (failure != null) {
-        throw new IllegalStateException(failure);
-      }
-    }
+    requireNoFailure();
     return sent;
+  }
+
+  /// @throws IllegalStateException if a record was refused
+  public synchronized void requireNoFailure() {
+    if (failure != null) {
+      throw new IllegalStateException(failure);
+    }
   }
 
   private void end(long nanos) {
