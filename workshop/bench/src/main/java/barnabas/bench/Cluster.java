@@ -4,6 +4,7 @@ import barnabas.bench.load.Requests;
 import barnabas.bench.load.Responses;
 import barnabas.harness.CloudVolume;
 import barnabas.harness.LocalCluster;
+import barnabas.harness.Program;
 import barnabas.harness.Wait;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,13 +20,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.jspecify.annotations.Nullable;
 
 /// A running three-node cluster of one of the brokers under comparison. Each node is a broker and a
 /// voter. Node ids start at 1.
@@ -34,6 +38,12 @@ final class Cluster implements AutoCloseable {
 
   /// The id of the broker that may be added.
   static final int FOURTH = 4;
+
+  /// Apache Kafka refuses a request that makes more than 10,000 metadata records.
+  private static final int CREATED_PARTITIONS_MAX = 5_000;
+
+  /// The address to which `far-nodes` delays all packets.
+  private static final String FAR_HOST = "127.0.2.1";
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
@@ -45,7 +55,7 @@ final class Cluster implements AutoCloseable {
   private final LocalCluster nodes;
   private final List<BrokerProcess> processes = new ArrayList<>();
   private final List<CloudVolume> volumes = new ArrayList<>();
-  private final Admin admin;
+  private @Nullable Admin admin;
 
   /// @param name of the contender, as on the command line
   /// @param folder empty, for all that the nodes write
@@ -56,11 +66,13 @@ final class Cluster implements AutoCloseable {
     this.options = options;
     this.folder = folder;
     this.moreSettings = moreSettings;
-    this.nodes = new LocalCluster(addresses(FOURTH, 0), addresses(NODES, 1));
+    this.nodes =
+        new LocalCluster(
+            addresses("127.0.0.1", FOURTH, 0),
+            addresses(isFar() ? FAR_HOST : "127.0.0.1", NODES, 1));
     for (int id = 1; id <= NODES; id++) {
       launch(id);
     }
-    this.admin = Admin.create(clientSettings());
   }
 
   private void launch(int id) throws IOException, InterruptedException {
@@ -69,30 +81,59 @@ final class Cluster implements AutoCloseable {
     if (volume != null) {
       volumes.add(volume);
     }
-    List<String> settings = Stream.concat(settings(id).stream(), moreSettings.stream()).toList();
-    Contender own = Contender.node(contender, options, settings);
-    processes.add(new BrokerProcess(nodes.add(own.distribution(), log, "", own.settings())));
+    Contender own = contender(id);
+    String far = isFar() ? ",FAR://" + addresses(FAR_HOST, FOURTH, 2 * FOURTH).get(id - 1) : "";
+    processes.add(new BrokerProcess(nodes.add(own.distribution(), log, far, own.settings())));
+  }
+
+  private boolean isFar() {
+    return options.parameters().roundTripMs().isPresent();
+  }
+
+  private Contender contender(int id) {
+    if (isFloor()) {
+      List<Integer> followers =
+          IntStream.rangeClosed(1, NODES)
+              .filter(other -> other != id)
+              .mapToObj(other -> address(other).getPort())
+              .toList();
+      return Contender.floor(options, address(id).getPort(), dataFolder(id), followers);
+    }
+    return Contender.node(
+        contender, options, Stream.concat(settings(id).stream(), moreSettings.stream()).toList());
+  }
+
+  /// The floor has no topics and no controller. Each node replicates what its clients send.
+  private boolean isFloor() {
+    return contender.equals("floor");
   }
 
   /// Adds a broker without a vote. It stays, so no other row can follow.
   void addFourth() throws IOException, InterruptedException {
     launch(FOURTH);
-    await("the fourth broker", () -> admin.describeCluster().nodes().get().size() == FOURTH);
+    await("the fourth broker", () -> admin().describeCluster().nodes().get().size() == FOURTH);
   }
 
   /// The same for all contenders. No timeout that bears on a fail-over is among them.
   private List<String> settings(int id) {
-    return List.of(
-        "log.dirs=" + dataFolder(id),
-        "log.segment.delete.delay.ms=1000",
-        "group.initial.rebalance.delay.ms=0",
-        "auto.create.topics.enable=false",
-        "min.insync.replicas=2");
+    List<String> settings =
+        List.of(
+            "log.dirs=" + dataFolder(id),
+            "log.segment.delete.delay.ms=1000",
+            "group.initial.rebalance.delay.ms=0",
+            "auto.create.topics.enable=false",
+            "min.insync.replicas=2");
+    return isFar()
+        ? Program.with(
+            settings,
+            "inter.broker.listener.name=FAR",
+            "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,FAR:PLAINTEXT")
+        : settings;
   }
 
-  private List<String> addresses(int count, int portOffset) {
+  private List<String> addresses(String host, int count, int portOffset) {
     return IntStream.rangeClosed(1, count)
-        .mapToObj(id -> "127.0.0.1:" + (address(id).getPort() + portOffset))
+        .mapToObj(id -> host + ":" + (address(id).getPort() + portOffset))
         .toList();
   }
 
@@ -118,10 +159,14 @@ final class Cluster implements AutoCloseable {
   }
 
   String name() {
-    return Contender.node(contender, options, moreSettings).name();
+    return contender(1).name();
   }
 
+  /// Connects on first use, since the floor can't serve it.
   Admin admin() {
+    if (admin == null) {
+      admin = Admin.create(clientSettings());
+    }
     return admin;
   }
 
@@ -132,11 +177,11 @@ final class Cluster implements AutoCloseable {
   Meter meter() {
     List<Path> folders =
         IntStream.rangeClosed(1, processes.size()).mapToObj(this::dataFolder).toList();
-    return new Meter(processes(), List.of(), folders, options.volume());
+    return new Meter(processes(), List.of(), folders, options.volume(), contender(1).isSynced());
   }
 
   int controller() throws InterruptedException, ExecutionException {
-    return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+    return admin().describeMetadataQuorum().quorumInfo().get().leaderId();
   }
 
   /// Creates a topic with a replica on every node, and waits until each partition accepts records.
@@ -146,11 +191,18 @@ final class Cluster implements AutoCloseable {
     create(topic, NODES * each, Map.of());
   }
 
-  /// The same with [Retention]. Fills the topic if the measurement is sustained.
-  void createFilled(String topic, int partitions, Timing timing)
+  /// The same with [Retention].
+  Retention createWithRetention(String topic, int partitions)
       throws IOException, InterruptedException, ExecutionException {
     Retention retention = Retention.ofThisMachine().dividedAmong(NODES);
     create(topic, partitions, retention.topicConfigs(partitions));
+    return retention;
+  }
+
+  /// The same, and fills the topic if the measurement is sustained.
+  void createFilled(String topic, int partitions, Timing timing)
+      throws IOException, InterruptedException, ExecutionException {
+    Retention retention = createWithRetention(topic, partitions);
     int each = Math.ceilDiv(partitions, NODES);
     for (int first = 0; first < partitions && timing.isSustained(); first += each) {
       int led = Math.min(each, partitions - first);
@@ -162,14 +214,16 @@ final class Cluster implements AutoCloseable {
   private void create(String topic, int partitions, Map<String, String> configs)
       throws IOException, InterruptedException, ExecutionException {
     int each = Math.ceilDiv(partitions, NODES);
-    var assignment = new HashMap<Integer, List<Integer>>();
+    var assignment = new ArrayList<List<Integer>>();
     for (int partition = 0; partition < partitions; partition++) {
       var replicas = new ArrayList<>(IntStream.rangeClosed(1, NODES).boxed().toList());
       Collections.rotate(replicas, -(partition / each));
       Collections.rotate(replicas.subList(1, NODES), partition);
-      assignment.put(partition, replicas);
+      assignment.add(replicas);
     }
-    admin.createTopics(List.of(new NewTopic(topic, assignment).configs(configs))).all().get();
+    if (!isFloor()) {
+      create(topic, assignment, configs);
+    }
     for (int first = 0; first < partitions; first += each) {
       InetSocketAddress leader = address(1 + first / each);
       int led = Math.min(each, partitions - first);
@@ -183,9 +237,28 @@ final class Cluster implements AutoCloseable {
     }
   }
 
+  private void create(String topic, List<List<Integer>> assignment, Map<String, String> configs)
+      throws InterruptedException, ExecutionException {
+    int first = Math.min(assignment.size(), CREATED_PARTITIONS_MAX);
+    var replicas =
+        IntStream.range(0, first)
+            .boxed()
+            .collect(Collectors.toMap(index -> index, assignment::get));
+    admin().createTopics(List.of(new NewTopic(topic, replicas).configs(configs))).all().get();
+    if (first < assignment.size()) {
+      var rest =
+          NewPartitions.increaseTo(assignment.size(), assignment.subList(first, assignment.size()));
+      admin().createPartitions(Map.of(topic, rest)).all().get();
+    }
+  }
+
   /// Deletes a topic, and waits until the disk is through with that.
   void delete(String topic) throws IOException, InterruptedException, ExecutionException {
-    admin.deleteTopics(List.of(topic)).all().get();
+    if (isFloor()) {
+      Load.exchange(address(1), Requests.deleteTopics(List.of(topic)), 1, Responses::deleted);
+    } else {
+      admin().deleteTopics(List.of(topic)).all().get();
+    }
     MeasurementContext.pause(1);
     for (int id = 1; id <= NODES; id++) {
       Path own = folder(id);
@@ -207,24 +280,28 @@ final class Cluster implements AutoCloseable {
         processes.set(id - 1, new BrokerProcess(nodes.node(id)));
       }
     }
-    await("all brokers", () -> admin.describeCluster().nodes().get().size() == processes.size());
+    await("all brokers", () -> admin().describeCluster().nodes().get().size() == processes.size());
     await("replicas in sync", () -> partitions().allMatch(each -> each.isr().size() == NODES));
   }
 
   /// The same, and until the preferred replicas lead.
   void makeWhole() throws IOException, InterruptedException {
+    if (isFloor()) {
+      return;
+    }
     bringInSync();
     await(
         "the preferred leaders",
         () -> {
-          admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
+          admin().electLeaders(ElectionType.PREFERRED, null).partitions().get();
           return partitions().allMatch(each -> each.replicas().getFirst().equals(each.leader()));
         });
   }
 
   private Stream<TopicPartitionInfo> partitions() throws InterruptedException, ExecutionException {
-    Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
-    return admin.describeTopics(names).allTopicNames().get().values().stream()
+    Set<String> names =
+        admin().listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+    return admin().describeTopics(names).allTopicNames().get().values().stream()
         .flatMap(topic -> topic.partitions().stream());
   }
 
@@ -247,7 +324,9 @@ final class Cluster implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    admin.close(Duration.ZERO);
+    if (admin != null) {
+      admin.close(Duration.ZERO);
+    }
     nodes.close();
     for (CloudVolume volume : volumes) {
       volume.close();

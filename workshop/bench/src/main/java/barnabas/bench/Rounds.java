@@ -63,7 +63,7 @@ final class Rounds {
     Map<String, Double> machine = measureMachine(List.of());
     for (int round = 1; round <= options.roundsOf(row.name()); round++) {
       for (String name : inOrder(options.contendersOf(row), round)) {
-        measure(row, round, start(name, null, List.of()), machine);
+        measure(row, round, start(name, null, row.freshSettings()), machine);
         endAll();
       }
     }
@@ -195,7 +195,12 @@ final class Rounds {
         new InetSocketAddress("127.0.0.1", options.portOf(own.name)),
         own.tls,
         machine,
-        new Meter(List.of(own.broker), idle, List.of(own.folder.resolve("data")), options.volume()),
+        new Meter(
+            List.of(own.broker),
+            idle,
+            List.of(own.folder.resolve("data")),
+            options.volume(),
+            own.contender.isSynced()),
         retention,
         options.timing(row.isThroughput(), round),
         options);

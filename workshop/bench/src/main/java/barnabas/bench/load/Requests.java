@@ -35,6 +35,9 @@ public final class Requests {
   static final short METADATA_VERSION = 12;
   static final short LOG_DIRS_VERSION = 4;
 
+  /// As `fetch.max.bytes` of Kafka's consumer.
+  private static final int FETCH_BYTES_MAX = 50 << 20;
+
   private static final int TIMEOUT_MS = 60_000;
   private static final byte TOPIC_RESOURCE = 2;
   private static final byte SET = 0;
@@ -136,7 +139,7 @@ public final class Requests {
         ApiKeys.FETCH,
         FETCH_VERSION,
         new FetchRequestData()
-            .setMaxBytes(bytesMax * partitions.size())
+            .setMaxBytes(Math.min(FETCH_BYTES_MAX, bytesMax * partitions.size()))
             .setMinBytes(1)
             .setMaxWaitMs(500)
             .setSessionId(0)
@@ -170,18 +173,26 @@ public final class Requests {
 
   /// A batch of records without keys, whose values don't compress.
   public static MemoryRecords batch(int records, int valueBytes) {
-    return batch(records, valueBytes, i -> null);
+    return batch(records, valueBytes, 42);
+  }
+
+  /// The same with other values for each seed.
+  static MemoryRecords batch(int records, int valueBytes, int seed) {
+    return batch(records, valueBytes, seed, _ -> null);
   }
 
   /// The same with the keys from `firstKey` on.
   public static MemoryRecords keyedBatch(int firstKey, int records, int valueBytes) {
     return batch(
-        records, valueBytes, i -> ByteBuffer.allocate(Integer.BYTES).putInt(firstKey + i).array());
+        records,
+        valueBytes,
+        firstKey,
+        i -> ByteBuffer.allocate(Integer.BYTES).putInt(firstKey + i).array());
   }
 
   private static MemoryRecords batch(
-      int records, int valueBytes, IntFunction<byte @Nullable []> key) {
-    var random = new Random(42);
+      int records, int valueBytes, int seed, IntFunction<byte @Nullable []> key) {
+    var random = new Random(seed);
     long now = System.currentTimeMillis();
     var made = new SimpleRecord[records];
     for (int i = 0; i < records; i++) {
