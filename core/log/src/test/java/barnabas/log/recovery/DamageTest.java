@@ -33,8 +33,8 @@ class DamageTest {
     for (int seed = 0; seed < 60; seed++) {
       LogWorld w = written(seed);
       String path = LogFiles.segment(LogWorld.LOG, 0);
-      long position = w.world.random().nextInt((int) w.medium().size(path));
       w.exit();
+      long position = w.world.random().nextInt((int) w.medium().size(path));
       w.medium().flipBit(path, position, w.world.random().nextInt(8));
       start(w);
 

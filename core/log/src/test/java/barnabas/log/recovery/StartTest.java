@@ -45,9 +45,12 @@ class StartTest {
   void afterAKillOnlyWhatLiesBehindTheCheckpointIsRead() {
     LogWorld w = killedBehindACheckpoint();
 
-    List<String> read = readAtStart(w);
+    List<String> read = touchedAtStart(w, DiskFaults.Kind.READ);
 
-    assertThat(read).isNotEmpty().containsOnly(LogFiles.extents(LogWorld.LOG, BATCHES));
+    assertThat(read)
+        .filteredOn(path -> path.endsWith(".log") || path.endsWith(".extents"))
+        .isNotEmpty()
+        .containsOnly(LogFiles.extents(LogWorld.LOG, BATCHES));
     assertThat(w.log.endOffset()).isEqualTo(BATCHES + 1);
   }
 
@@ -164,7 +167,7 @@ class StartTest {
   /// The segments that are read until the directory is open.
   private static List<String> readAtStart(LogWorld w) {
     return touchedAtStart(w, DiskFaults.Kind.READ).stream()
-        .filter(path -> path.endsWith(".log") || path.endsWith(".extents"))
+        .filter(path -> path.endsWith(".log"))
         .toList();
   }
 

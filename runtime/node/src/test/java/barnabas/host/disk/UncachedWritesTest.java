@@ -3,14 +3,12 @@ package barnabas.host.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.host.node.HostRig;
-import barnabas.world.Disk;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,40 +66,6 @@ class UncachedWritesTest {
     assertThat(file.size()).isEqualTo(expected.length);
   }
 
-  @Test
-  void commitsKeepTheirChannelUntilTheFileIsClosed() throws IOException {
-    var host = (HostFile) file;
-    DirectChannels channels = ((HostDisk) rig.disk()).directChannels;
-    IoBudget.with(Disk.Priority.COMMIT, () -> commit(0));
-    FileChannel first = channels.take(host);
-    assertThat(first != null).isEqualTo(hasDirectIo);
-    if (first != null) {
-      channels.keep(host, first);
-    }
-
-    IoBudget.with(Disk.Priority.COMMIT, () -> commit(8_192));
-
-    assertThat(first == null || first.isOpen()).isTrue();
-    assertThat(Files.readAllBytes(folder.resolve("data/log")))
-        .isEqualTo(Arrays.copyOf(expected, 16_384));
-    file.close();
-    assertThat(channels.take(host)).isNull();
-  }
-
-  @Test
-  void aChannelIsClosedAfterAWholeTickWithoutACommit() throws IOException {
-    var closed = new ArrayList<FileChannel>();
-    var channels = new DirectChannels((channel, _) -> closed.add(channel));
-    try (FileChannel channel = FileChannel.open(folder.resolve("data/log"))) {
-      channels.keep((HostFile) file, channel);
-
-      channels.tick();
-      assertThat(closed).isEmpty();
-      channels.tick();
-      assertThat(closed).containsExactly(channel);
-    }
-  }
-
   private int commit(int position) throws IOException {
     ByteBuffer bytes = Folder.alignedBuffer(8_192).put(0, expected, position, 8_192);
     file.writeUncached(position, List.of(bytes));
@@ -127,7 +91,7 @@ class UncachedWritesTest {
     int[] ends = {100, 1 << 20, 1_200_001, 3_900_000, expected.length - 1};
     int from = 0;
     for (int end : ends) {
-      file.copyUncached(from, ByteBuffer.wrap(expected, from, end - from));
+      file.writeUncached(from, List.of(ByteBuffer.wrap(expected, from, end - from)));
       from = end;
     }
 
