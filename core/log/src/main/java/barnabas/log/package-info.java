@@ -21,9 +21,9 @@
 /// *relaxed* log (`flush.messages` above 1), a batch outside a transaction is safe once it is
 /// written to its file, without a sync.
 ///
-/// [LogReader] serves reads from the write cache or the segment files. [LogMaintenance] applies
-/// [Retention]. [LogChanges] runs one change of the start offset or one *cut* at a time; a cut is a
-/// truncation, or the rollback of appends that failed on a full disk.
+/// [LogReader] serves reads from the write cache, the journal or the segment files.
+/// [LogMaintenance] applies [Retention]. [LogChanges] runs one change of the start offset or one
+/// *cut* at a time; a cut is a truncation, or the rollback of appends that failed on a full disk.
 ///
 /// - A failed sync is never trusted or retried, since the kernel may have dropped the bytes.
 /// - Batches from a file are verified before this process first serves them, so a consumer gets an

@@ -1,5 +1,7 @@
 package barnabas.world;
 
+import java.util.function.LongSupplier;
+
 /// Records counters and timings. Metric names have `_` between words and the unit last, such as
 /// `loop_turn_seconds`; labels are pairs of name and value.
 ///
@@ -15,6 +17,9 @@ public interface Meter {
 
   /// A distribution of durations.
   Timing timing(String name, String... labels);
+
+  /// A value that is read when it is needed, on any thread. Only a real node reads it.
+  default void gauge(String name, LongSupplier value, String... labels) {}
 
   /// A count that only grows. Callable on any loop.
   interface Counter {

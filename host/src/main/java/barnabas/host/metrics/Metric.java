@@ -242,6 +242,10 @@ enum Metric {
       METER_TIMING, "directory", "Duration of journal writes, including the sync."),
   JOURNAL_GROUPS(METER_COUNTER, "directory", "Journal writes."),
   JOURNAL_BYTES(METER_COUNTER, "directory", "Bytes that were written to the journal."),
+  JOURNAL_UNSORTED_BYTES(
+      METER_GAUGE,
+      "directory",
+      "Bytes of records that are only in the journal, as of its last full file."),
   LOG_CACHE_FLUSHED_BYTES(
       METER_COUNTER, "directory", "Bytes written from the write cache to segment files."),
   LOG_CACHE_WAITS(

@@ -77,7 +77,10 @@ record Flush(
   }
 
   /// Stores the extents from `position` to `end`.
-  record Index(int position, int end, long endOffset, ByteBuffer entries) implements Step {
+  ///
+  /// @param isFirst whether that creates the segment's index
+  record Index(int position, int end, long endOffset, ByteBuffer entries, boolean isFirst)
+      implements Step {
     @Override
     public int size() {
       return entries.remaining();
@@ -108,7 +111,7 @@ record Flush(
       return performAll(
           folder,
           flushes,
-          folder.shareSyncs((int) flushes.stream().filter(Flush::isByName).count()));
+          folder.shareSyncs((int) flushes.stream().filter(Flush::sharesSyncs).count()));
     } catch (IOException cause) {
       // The shared sync needs a descriptor of its own, and immediate syncs don't.
       if (!(cause instanceof SharedSync.WriteLost) && !ResourceExhaustion.ofFiles(cause)) {
@@ -136,7 +139,10 @@ record Flush(
       }
     }
     folder.sync(open);
-    syncs.finish(foldersOf(results, each -> each.lack == null && each.flush.step instanceof Index));
+    syncs.finish(
+        foldersOf(
+            results,
+            each -> each.lack == null && each.flush.step instanceof Index index && index.isFirst));
     // A start must not find an index whose file has gone on without it.
     List<String> sorted = foldersOf(results, Result::endsBacklog);
     for (Result each : results) {
@@ -154,8 +160,9 @@ record Flush(
     return results.stream().filter(wanted).map(each -> each.flush.log.folderName()).toList();
   }
 
-  boolean isByName() {
-    return lease == null;
+  /// Whether its files are closed before they are synced, which hundreds can do together.
+  boolean sharesSyncs() {
+    return lease == null || step instanceof Index;
   }
 
   /// Whether it only writes to the page cache.

@@ -118,8 +118,8 @@ final class Flusher {
       SegmentTail tail = (overtook ? overtaking : background).removeFirst();
       if (tail.isDue() && tail.beginFlush() instanceof Flush flush) {
         flushes.add(flush);
-        bytes += flush.step().size();
-        names += flush.isByName() ? 1 : NAMES_PER_FILE;
+        bytes += flush.step() instanceof Flush.Sort sort ? sort.size() : 0;
+        names += flush.sharesSyncs() ? 1 : NAMES_PER_FILE;
       }
     }
     return flushes;

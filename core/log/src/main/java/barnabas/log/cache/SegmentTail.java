@@ -204,7 +204,7 @@ public final class SegmentTail {
   /// @param nextOffset the offset after the last append that is whole with this frame
   public void journaled(int position, long address, long nextOffset) {
     extents.journaled(position, address);
-    grownNanos = cache.loop().nanos();
+    grownNanos = cache.journalNanos();
     journaled = position;
     journaledOffset = nextOffset;
     schedule();
@@ -454,7 +454,8 @@ public final class SegmentTail {
     if (isStoreDue() && !sortsAll()) {
       int to = Math.max(journaled, storedBytes());
       long offset = journaled > flushed ? journaledOffset : flushedOffset;
-      return new Flush.Index(storedBytes(), to, offset, extents.entries(storedBytes(), to));
+      return new Flush.Index(
+          storedBytes(), to, offset, extents.entries(storedBytes(), to), indexed <= flushed);
     }
     int limit =
         (int)

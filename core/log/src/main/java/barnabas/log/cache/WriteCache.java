@@ -32,6 +32,9 @@ public final class WriteCache {
   /// The reserve grows by at most this many full tails at a time, unless one append needs more.
   private static final int GROWTH_TAILS_MAX = 4;
 
+  /// Without readers, a busy journal uses this part of the cache.
+  private static final int UNREAD_SHARE = 8;
+
   /// The extents in memory take about a sixth of the cache's size on the heap.
   private static final int BYTES_PER_EXTENT = 128;
 
@@ -56,6 +59,7 @@ public final class WriteCache {
   private long dirtyBytes;
   private int extents;
   private boolean isJournalBusy;
+  private long journalNanos;
 
   /// When appends began to wait, or the last of them was admitted.
   private long progressNanos;
@@ -65,6 +69,9 @@ public final class WriteCache {
 
   private long earlierEnd;
   private boolean wasRead;
+
+  /// Whether it was read since the trim before the last.
+  private boolean hasReaders = true;
 
   /// When responses were last allowed to pin bytes.
   private long unpinnedNanos;
@@ -154,6 +161,7 @@ public final class WriteCache {
 
   /// Memory for a response that a disk task reads.
   public PinnedRange allocate(int position, int size) {
+    wasRead();
     trimSoon();
     return PinnedRange.allocate(pool, position, size);
   }
@@ -166,6 +174,7 @@ public final class WriteCache {
   /// Notes whether the journal leaves the device time for sorting.
   public void journalIsBusy(boolean isBusy) {
     isJournalBusy = isBusy;
+    journalNanos = loop.nanos();
   }
 
   /// Frees reserved space until a write succeeds, because the journal has no file for bytes that
@@ -187,6 +196,11 @@ public final class WriteCache {
       growReserve(neededBytes(0));
     }
     evictSorted();
+  }
+
+  /// The time of the journal's last message, which saves a look at the clock for each frame.
+  long journalNanos() {
+    return journalNanos;
   }
 
   boolean isJournalBusy() {
@@ -211,6 +225,7 @@ public final class WriteCache {
 
   void wasRead() {
     wasRead = true;
+    hasReaders = true;
   }
 
   /// Counts an extent, and returns whether its tail should be synced to bound their number.
@@ -253,6 +268,11 @@ public final class WriteCache {
 
   /// An append that is too large for the cache is admitted once the cache is half empty.
   private boolean hasMemory(int bytes) {
+    // Nobody needs these bytes again, and a few pages stay in the processor's caches.
+    while (isJournalBusy
+        && !hasReaders
+        && pool.ownedBytes() > settings.bytesMax() / UNREAD_SHARE
+        && chain.evictBefore(Long.MAX_VALUE)) {}
     long limit = Math.max(settings.bytesMax() - bytes, settings.bytesMax() / 2);
     while (pool.ownedBytes() > limit) {
       if (!chain.evictBefore(Long.MAX_VALUE)) {
@@ -264,7 +284,7 @@ public final class WriteCache {
 
   /// Sorted bytes stay for a few seconds if there are readers.
   private void evictSorted() {
-    long position = wasRead ? earlierEnd : chain.end();
+    long position = hasReaders ? earlierEnd : chain.end();
     for (Iterator<SegmentTail> all = dirty.iterator();
         all.hasNext() && position > chain.start(); ) {
       position = Math.min(position, all.next().chainPosition());
@@ -347,6 +367,7 @@ public final class WriteCache {
     earlierEnd = trimmedEnd;
     trimmedEnd = chain.end();
     evictSorted();
+    hasReaders = wasRead;
     wasRead = false;
     if (pool.trim() || chain.start() < chain.end()) {
       trimSoon();

@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 /// and rejoin the registry meanwhile. Owned by the registry's loop.
 final class RegistryCheckpoint {
   /// Many logs get more snapshots at a time, since a start scans all that was appended meanwhile.
-  private static final int LOGS_PER_SNAPSHOT = 128;
+  private static final int LOGS_PER_SNAPSHOT = 16;
 
-  private static final int AT_ONCE_MAX = 8;
+  private static final int AT_ONCE_MAX = 32;
 
   private final LogRegistry registry;
   private final ArrayDeque<PartitionLog> left;

@@ -78,6 +78,7 @@ public final class Journal {
     this.groups = meter.counter("journal_groups", "directory", disk.path());
     this.bytes = meter.counter("journal_bytes", "directory", disk.path());
     this.writeTimes = meter.timing("journal_write_seconds", "directory", disk.path());
+    meter.gauge("journal_unsorted_bytes", sorter::unsortedBytes, "directory", disk.path());
     loop.post(files::prepare);
   }
 

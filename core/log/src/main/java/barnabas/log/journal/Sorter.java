@@ -118,7 +118,8 @@ final class Sorter {
     isFinalized = true;
   }
 
-  /// The bytes that were not sorted at the last reclaim.
+  /// The bytes that were not sorted at the last reclaim. Callable on any thread, since a usage is
+  /// immutable.
   long unsortedBytes() {
     return usage.unsortedBytes();
   }

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /// Recovers a log directory at a start; see the overview of this package for the steps. Runs in a
 /// disk task, or in two if the journal is damaged.
 ///
-/// The journal is reset last. Until then it still has every batch that a segment may lack, so a
-/// crash at any earlier point leaves a directory from which the next start gets the same records.
+/// The journal's start moves last. Until then it still has every batch that a segment may lack, so
+/// a crash at any earlier point leaves a directory from which the next start gets the same records.
 public final class DirectoryRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryRecovery.class);
 

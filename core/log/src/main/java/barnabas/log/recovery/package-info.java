@@ -8,7 +8,7 @@
 /// ```
 /// read     DirectoryEvidence   clean-shutdown, checkpoint, summaries, each log's facts
 ///             |                (changes no file)
-/// replay   DirectoryRecovery   journal.ring -> segments; its frames show the acknowledged ends
+/// replay   DirectoryRecovery   journal -> segments; its frames show the acknowledged ends
 ///             |                SummaryRecovery does the same for the small logs
 ///             v                then, for each loaded log, several at a time:
 ///          SegmentSwap         completes or discards an interrupted compaction or repair

@@ -31,6 +31,7 @@ public final class HostMeter implements Meter {
   }
 
   /// Registers a value that is polled at each reading, on any thread.
+  @Override
   public void gauge(String name, LongSupplier value, String... labels) {
     gauges(
         key(name, labels),
