@@ -34,6 +34,9 @@ final class LogReader {
   /// A read that needs more attempts than this is failed, since it makes no progress.
   private static final int ROUNDS_MAX = 8;
 
+  /// An upload reads on, and each sorting takes a sync.
+  private static final int UPLOAD_AHEAD_BYTES = 8 << 20;
+
   private static final Payload NOTHING = Payload.of(ByteBuffer.allocate(0));
 
   private final LogState state;
@@ -146,7 +149,7 @@ final class LogReader {
     } else {
       // Slow clients hold too much memory, or the result is held for long.
       tail.sort(
-          to,
+          wanted.fromFile() ? (long) to + UPLOAD_AHEAD_BYTES : to,
           () -> {
             if (segment.isInFile(to)) {
               environment

@@ -255,7 +255,8 @@ public final class SegmentTail {
 
   /// Sorts the bytes before a position out of turn, then runs `task`; also if the tail is closed or
   /// the disk is full first. Possibly before this call returns.
-  public void sort(int position, Runnable task) {
+  public void sort(long limit, Runnable task) {
+    int position = (int) Math.min(limit, end);
     sortWanted = Math.max(sortWanted, position);
     next |= flushed < position;
     schedule();

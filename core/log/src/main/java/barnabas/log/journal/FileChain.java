@@ -49,12 +49,10 @@ final class FileChain {
 
   private long nextNumber;
   private long usedBytes;
-  private boolean isPreparing;
+  private @Nullable File preparing;
+  private boolean isClosed;
   private boolean hasLongGroups;
   private boolean lacksSpace;
-
-  /// Files that have bytes from this time or earlier are not used again.
-  private long erasedMs = Long.MIN_VALUE;
 
   /// The journal's part.
   interface Owner {
@@ -84,11 +82,14 @@ final class FileChain {
 
     private long firstGroup;
 
-    /// The bytes of its groups' batches, as far as this process has written them.
+    /// The bytes of its groups' batches; a guess if an earlier run has written them.
     private long batchBytes;
 
     /// No byte in it is older, also from its time under another number.
     private long oldestMs;
+
+    /// Whether it has deleted records, and must not be used again.
+    private boolean isErased;
 
     private File(long number, int size, long oldestMs) {
       this.number = number;
@@ -110,7 +111,10 @@ final class FileChain {
     this.settings = settings;
     this.owner = owner;
     from.files().forEach((number, size) -> used.add(new File(number, size, 0)));
-    used.forEach(each -> each.firstGroup = from.head().startGroup());
+    for (File each : used) {
+      each.firstGroup = from.head().startGroup();
+      each.batchBytes = each.size - each.size / 8;
+    }
     this.usedBytes = used.stream().mapToLong(each -> each.size).sum();
     // A file after the journal's start is a spare of the last run, and is freed with the others.
     this.position = from.head().startPosition();
@@ -144,7 +148,8 @@ final class FileChain {
     return used.isEmpty() ? JournalFiles.number(position) : used.getFirst().number;
   }
 
-  /// The number after the oldest files that have at most so many bytes, or after the oldest one.
+  /// The number after the oldest files that have at most so many bytes, or after the oldest one;
+  /// [JournalFiles#NONE] if that is all files.
   long after(long bytesMax) {
     long bytes = 0;
     for (File each : used) {
@@ -153,7 +158,7 @@ final class FileChain {
         return each.number;
       }
     }
-    return JournalFiles.number(position) + 1;
+    return JournalFiles.NONE;
   }
 
   /// The number of the first group in the files from a number on.
@@ -222,7 +227,7 @@ final class FileChain {
       usedBytes -= file.size;
       boolean isReusable =
           !lacksSpace
-              && file.oldestMs > erasedMs
+              && !file.isErased
               && file.size >= settings.fileBytesMin()
               && file.size % Folder.SECTOR_BYTES == 0;
       (isReusable && spareBytes() < settings.fileBytesMax() ? toRecycle : gone).add(file);
@@ -243,11 +248,13 @@ final class FileChain {
   ///
   /// @return the number before which all files must be freed
   long erase(long ms) {
-    erasedMs = ms;
-    deleteSpares(each -> each.oldestMs <= ms);
+    Stream.of(used.stream(), spares.stream(), toRecycle.stream(), Stream.ofNullable(preparing))
+        .flatMap(all -> all)
+        .forEach(each -> each.isErased |= each.oldestMs <= ms);
+    deleteSpares(each -> each.isErased);
     long end =
         used.stream()
-            .filter(each -> each.oldestMs <= ms)
+            .filter(each -> each.isErased)
             .mapToLong(each -> each.number + 1)
             .max()
             .orElse(0);
@@ -262,13 +269,12 @@ final class FileChain {
     retire();
     spares.forEach(File::close);
     spares.clear();
-    isPreparing = true;
-    nextNumber = -1;
+    isClosed = true;
   }
 
   /// Begins to get the next spare ready, if one is due.
   void prepare() {
-    if (isPreparing) {
+    if (preparing != null || isClosed) {
       return;
     }
     boolean isDue =
@@ -309,7 +315,7 @@ final class FileChain {
   }
 
   private void prepare(File file, Opener opener) {
-    isPreparing = true;
+    preparing = file;
     disk.run(
         loop,
         Lanes.JOURNAL_FILES,
@@ -356,19 +362,19 @@ final class FileChain {
   }
 
   private void prepared(File file, boolean isOpen, boolean mayUseReserve) {
-    if (nextNumber < 0) {
+    if (isClosed) {
       file.close();
     } else if (isOpen) {
-      isPreparing = false;
+      preparing = null;
       spares.add(file);
-      deleteSpares(each -> each.oldestMs <= erasedMs);
+      deleteSpares(each -> each.isErased);
       owner.fileAdded();
       prepare();
     } else if (!mayUseReserve || !createInReserve(file.number)) {
       loop.after(
           RETRY_MS,
           () -> {
-            isPreparing = nextNumber < 0;
+            preparing = null;
             prepare();
           });
     }

@@ -55,6 +55,9 @@ final class Sorter {
   private boolean isPollDue;
   private int polls;
 
+  /// Whether the last reclaim has sorted, so that its usage says nothing about the load.
+  private boolean hasJustSorted;
+
   /// The journal's start should move to this file, since a checkpoint has made that cheap.
   private long checkpointedFile;
 
@@ -145,10 +148,16 @@ final class Sorter {
     deletedMs = Math.max(deletedMs, writtenMs);
   }
 
+  /// The time of deleted records may be wrong, since it can come from their producers. So it only
+  /// spares a busy journal's newer files, until an erasure finds the journal with time to spare.
   private void erase() {
     if (!owner.hasFailed()) {
-      erasedFile = Math.max(erasedFile, files.erase(deletedMs));
+      boolean isBusy = owner.isBusy();
+      erasedFile = Math.max(erasedFile, files.erase(isBusy ? deletedMs : Long.MAX_VALUE - 1));
       deletedMs = Long.MIN_VALUE;
+      if (isBusy) {
+        deleted(0);
+      }
       reclaim();
     }
   }
@@ -165,7 +174,8 @@ final class Sorter {
     long sortedFile = mustSort() || wantsToSort() ? files.after(settings.fileBytesMax()) : 0;
     long replayedFile =
         isLast ? JournalFiles.NONE : Math.min(openFile, Math.max(sortedFile, checkpointedFile));
-    polls = sortedFile > 0 ? 0 : polls;
+    hasJustSorted = sortedFile > 0;
+    polls = hasJustSorted ? 0 : polls;
     var wanted =
         new Reclaim(
             replayedFile,
@@ -200,8 +210,8 @@ final class Sorter {
         && !owner.isDrained()
         && hasClosedFiles()
         && (polls >= POLLS_MAX
-            || files.usedBytes()
-                >= Math.min((long) usage.segments() * SEGMENT_BYTES, settings.fileBytesMax()));
+            || files.usedBytes() >= settings.fileBytesMax()
+            || (!hasJustSorted && files.usedBytes() >= (long) usage.segments() * SEGMENT_BYTES));
   }
 
   /// Whether sorting is needed for disk space, an erasure or a rollback.

@@ -142,8 +142,12 @@ final class CrashCycle {
 
   /// All files of the directory.
   static List<String> files(CrashRig rig) {
+    return files(rig.node.medium(CrashRig.DISK));
+  }
+
+  static List<String> files(SimMedium medium) {
     List<String> files = new ArrayList<>();
-    gather(rig.node.medium(CrashRig.DISK), "", files);
+    gather(medium, "", files);
     return files;
   }
 

@@ -29,12 +29,15 @@ final class SaturatedVolumeTest {
       appendToAll(BATCH_BYTES);
     }
     long before = volume.transferredBytes();
+    long sortedBefore = w.node.meter().value("log_cache_flushed_bytes", "directory", "d0");
 
     for (int i = 0; i < 100; i++) {
       appendToAll(BATCH_BYTES);
     }
 
-    // The headers of a batch and of its frame take a seventh.
+    // The headers of a batch and of its frame take a seventh, and the volume counts metadata too.
+    assertThat(w.node.meter().value("log_cache_flushed_bytes", "directory", "d0"))
+        .isEqualTo(sortedBefore);
     assertThat((double) (volume.transferredBytes() - before) / (100 * logs.size() * BATCH_BYTES))
         .isBetween(1.0, 1.3);
     w.node.cutPower();
