@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class CrashSceneTest {
   private static final Predicate<Operation> JOURNAL =
-      op -> op.kind() == Kind.DURABLE_WRITE && op.path().equals("journal.ring");
+      op -> op.kind() == Kind.DURABLE_WRITE && op.path().startsWith("journal/");
 
   private static final Set<Kind> LOOKS = EnumSet.of(Kind.READ, Kind.LIST);
 

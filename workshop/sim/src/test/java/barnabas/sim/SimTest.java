@@ -129,7 +129,10 @@ final class SimTest {
             CoveragePoint.QUORUM_RECOVERED.description(),
             CoveragePoint.RECORDS_LOST.description(),
             CoveragePoint.JOURNAL_DAMAGED.description(),
-            CoveragePoint.JOURNAL_BYPASSED.description(),
+            CoveragePoint.EXTENTS_STORED.description(),
+            CoveragePoint.JOURNAL_READ.description(),
+            CoveragePoint.EXTENTS_SORTED.description(),
+            CoveragePoint.START_WITH_BACKLOG.description(),
             CoveragePoint.JOURNAL_OVERLAPPED.description(),
             CoveragePoint.ANY_REPLICA_DAMAGED.description(),
             CoveragePoint.QUEUE_DELIVERED.description());

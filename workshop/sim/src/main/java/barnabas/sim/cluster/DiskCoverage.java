@@ -1,16 +1,17 @@
 package barnabas.sim.cluster;
 
+import barnabas.log.file.JournalFiles;
 import barnabas.log.file.SummaryFile;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimWorld;
 import barnabas.sim.scenario.CoveragePoint;
-import barnabas.world.Folder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Counts the situations that a simulation must reach (coverage points), such as a segment roll or
 /// a journal replay, by watching the operations on one disk. It leaves fault injection to the
@@ -18,13 +19,12 @@ import java.util.regex.Pattern;
 final class DiskCoverage implements DiskFaults {
 
   private static final Pattern LOG_FOLDER = Pattern.compile(".*\\.\\d+");
-  private static final String JOURNAL = "journal.ring";
-
-  /// The journal's groups begin after its headers.
-  private static final long JOURNAL_HEADS_BYTES = 2 * 4096;
+  private static final String JOURNAL = JournalFiles.FOLDER + "/";
+  private static final String EXTENTS = ".extents";
 
   private static final int GROUP_MAGIC = 0x424A_4752;
   private static final int HEADER_BYTES = 64;
+  private static final int FRAME_FLAGS_AT = 60;
 
   private final SimWorld world;
   private final SimMedium medium;
@@ -33,7 +33,7 @@ final class DiskCoverage implements DiskFaults {
   private boolean serves;
   private boolean replayed;
   private boolean installed;
-  private long lastGroupPosition;
+  private @Nullable Operation lastGroup;
 
   DiskCoverage(SimWorld world, SimMedium medium, DiskFaults faults) {
     this.world = world;
@@ -46,8 +46,14 @@ final class DiskCoverage implements DiskFaults {
     serves = false;
     replayed = false;
     installed = false;
-    lastGroupPosition = 0;
+    lastGroup = null;
     List<String> names = medium.list("");
+    if (names.stream()
+        .filter(name -> LOG_FOLDER.matcher(name).matches() && medium.isFolder(name))
+        .flatMap(name -> medium.list(name).stream())
+        .anyMatch(name -> name.endsWith(EXTENTS))) {
+      count(CoveragePoint.START_WITH_BACKLOG);
+    }
     if (names.stream().anyMatch(name -> LOG_FOLDER.matcher(name).matches()) && !stoppedCleanly) {
       count(
           names.contains("checkpoint")
@@ -80,8 +86,10 @@ final class DiskCoverage implements DiskFaults {
   }
 
   private void see(Operation operation) {
-    if (operation.path().equals(JOURNAL)) {
+    if (operation.path().startsWith(JOURNAL)) {
       seeJournal(operation);
+    } else if (serves && operation.kind() == Kind.WRITE && operation.path().endsWith(EXTENTS)) {
+      count(CoveragePoint.EXTENTS_STORED);
     } else if (operation.path().equals(SummaryFile.SMALL_LOGS)) {
       seeSmallLogs(operation.kind());
     } else if (serves && operation.kind() == Kind.READ && operation.path().endsWith("/facts")) {
@@ -101,44 +109,39 @@ final class DiskCoverage implements DiskFaults {
   }
 
   private void seeJournal(Operation operation) {
-    if (operation.kind() == Kind.DURABLE_WRITE && operation.position() >= JOURNAL_HEADS_BYTES) {
-      if (serves && operation.position() < lastGroupPosition) {
-        count(CoveragePoint.JOURNAL_WRAPPED);
+    if (!serves) {
+      return;
+    }
+    switch (operation.kind()) {
+      case READ -> count(CoveragePoint.JOURNAL_READ);
+      case RENAME -> count(CoveragePoint.JOURNAL_FILE_REUSED);
+      case DURABLE_WRITE -> {
+        if (lastGroup != null && medium.exists(lastGroup.path())) {
+          seeGroup(lastGroup);
+        }
+        lastGroup = operation;
       }
-      if (serves && lastGroupPosition > 0 && medium.exists(JOURNAL)) {
-        seeGroup(lastGroupPosition);
-      }
-      lastGroupPosition = operation.position();
+      default -> {}
     }
   }
 
   /// Counts the coverage points that a written group shows in its header and first frame (see
-  /// docs/format/journal.md). A log that bypasses the journal still sends it the last, partial
-  /// sector of a flush. Such a frame is recognized because it begins at a sector boundary of its
-  /// segment, but not at the start of a batch.
-  private void seeGroup(long position) {
+  /// docs/format/journal.md).
+  private void seeGroup(Operation write) {
     ByteBuffer group;
     try {
-      group = medium.bytes(JOURNAL, position, 3 * HEADER_BYTES);
+      group = medium.bytes(write.path(), write.position(), 2 * HEADER_BYTES);
     } catch (IOException gone) {
       throw new UncheckedIOException(gone);
     }
-    if (group.limit() < 3 * HEADER_BYTES || group.getInt(0) != GROUP_MAGIC) {
+    if (group.limit() < 2 * HEADER_BYTES || group.getInt(0) != GROUP_MAGIC) {
       return;
     }
     if (group.getLong(40) > 0) {
       count(CoveragePoint.JOURNAL_OVERLAPPED);
     }
-    ByteBuffer frame = group.slice(HEADER_BYTES, 2 * HEADER_BYTES);
-    if (frame.getInt(40) > 0) {
-      count(CoveragePoint.JOURNAL_COMPRESSED);
-      return;
-    }
-    boolean beginsSector = frame.getInt(44) > 0 && frame.getInt(44) % Folder.SECTOR_BYTES == 0;
-    boolean beginsBatch = frame.getLong(HEADER_BYTES) == frame.getLong(24);
-    int length = frame.getInt(60);
-    if (beginsSector && !beginsBatch && length > 0 && length < Folder.SECTOR_BYTES) {
-      count(CoveragePoint.JOURNAL_BYPASSED);
+    if (group.get(HEADER_BYTES + FRAME_FLAGS_AT) != 0) {
+      count(CoveragePoint.APPEND_IN_FRAMES);
     }
   }
 
@@ -171,6 +174,8 @@ final class DiskCoverage implements DiskFaults {
         } else if (!serves && !replayed) {
           replayed = true;
           count(CoveragePoint.JOURNAL_REPLAYED);
+        } else if (serves && medium.exists(operation.path().replaceFirst("\\.log$", EXTENTS))) {
+          count(CoveragePoint.EXTENTS_SORTED);
         }
       }
       case RESIZE -> {

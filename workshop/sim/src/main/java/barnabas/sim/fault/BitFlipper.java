@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -24,6 +25,12 @@ final class BitFlipper {
   static final Pattern SEGMENTS = Pattern.compile("[^/]{22}\\.(\\d+)/(\\d+)\\.log");
 
   static final Pattern METADATA = Pattern.compile("metadata/\\d+\\.(log|snapshot)");
+
+  static final Pattern JOURNAL_FILES = Pattern.compile("journal/\\d+");
+
+  /// The files without which unsorted records can't be found.
+  private static final Pattern JOURNAL_PARTS =
+      Pattern.compile("journal\\.ring|journal/\\d+|[^/]{22}\\.\\d+/\\d+\\.extents");
 
   private static final int RECENT_GROUPS = 8;
 
@@ -47,32 +54,41 @@ final class BitFlipper {
     }
   }
 
-  /// Deletes the journal, or flips a bit in one of its last groups.
+  /// Deletes the journal's headers, one of its files or a segment's extents, or flips a bit in one
+  /// of its last groups.
   ///
   /// @return false if there was nothing to damage
   boolean damageJournal(Event.JournalDamage damage) {
-    String path = CorruptionInjector.JOURNAL;
-    int heads = CorruptionInjector.JOURNAL_HEADS_BYTES;
-    if (!medium.exists(path) || bytes(path).limit() <= heads) {
+    if (damage == Event.JournalDamage.WHOLE_FILE) {
+      return loseOneOf(files(JOURNAL_PARTS));
+    }
+    List<JournalCopies.Group> groups =
+        files(JOURNAL_FILES).stream()
+            .flatMap(path -> JournalCopies.groups(path, bytes(path)).stream())
+            .sorted(Comparator.comparingLong(JournalCopies.Group::number).reversed())
+            .toList();
+    if (groups.isEmpty()) {
       return false;
     }
-    ByteBuffer ring = bytes(path).position(heads).slice();
-    List<Integer> groups = JournalCopies.newestGroups(ring);
-    if (damage == Event.JournalDamage.WHOLE_FILE) {
-      try {
-        medium.lose(path);
-      } catch (IOException gone) {
-        throw new UncheckedIOException(gone);
-      }
-    } else if (!groups.isEmpty()) {
-      int at =
-          groups.get(
-              damage == Event.JournalDamage.LAST_GROUP
-                  ? 0
-                  : random.nextInt(Math.min(groups.size(), RECENT_GROUPS)));
-      flip(path, (long) heads + at + random.nextInt(JournalCopies.groupBytes(ring, at)));
+    JournalCopies.Group group =
+        groups.get(
+            damage == Event.JournalDamage.LAST_GROUP
+                ? 0
+                : random.nextInt(Math.min(groups.size(), RECENT_GROUPS)));
+    flip(group.path(), (long) group.position() + random.nextInt(group.bytes()));
+    return true;
+  }
+
+  private boolean loseOneOf(List<String> paths) {
+    if (paths.isEmpty()) {
+      return false;
     }
-    return damage == Event.JournalDamage.WHOLE_FILE || !groups.isEmpty();
+    try {
+      medium.lose(paths.get(random.nextInt(paths.size())));
+    } catch (IOException gone) {
+      throw new UncheckedIOException(gone);
+    }
+    return true;
   }
 
   StoredSlots slots() {

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 /// A broker must have served again before it is corrupted a second time, because data that a node
 /// stores twice survives the loss of only one copy.
 final class CorruptionInjector {
-  static final String JOURNAL = "journal.ring";
-  static final int JOURNAL_HEADS_BYTES = 8192;
+  private static final String JOURNAL = "journal.ring";
+  private static final int JOURNAL_HEADS_BYTES = 8192;
 
   private static final long NOTE_MS = 10_000;
 
@@ -124,7 +124,7 @@ final class CorruptionInjector {
     }
   }
 
-  /// Flips bits in the ring, and in one of its heads now and then. This must lose nothing, so it
+  /// Flips bits in the journal's files, and at times in a header. This must lose nothing, so it
   /// spares the groups with batches that are in no segment yet; [DataLossInjector] corrupts those.
   /// A disk that has failed may hold less than was seen, so that the journal is needed.
   private void journal(BrokerMachine broker, int bits, long downMs) {
@@ -135,19 +135,28 @@ final class CorruptionInjector {
     for (SimMedium medium : broker.media()) {
       medium.settle();
       BitFlipper rot = new BitFlipper(medium, world.random());
-      if (medium.list("").contains(JOURNAL)) {
-        ByteBuffer file = rot.bytes(JOURNAL);
-        int capacity =
-            (int) Math.min(Math.max(file.getLong(32), 0), file.limit() - JOURNAL_HEADS_BYTES);
-        BitSet sole = JournalCopies.soleSectors(medium, file.slice(JOURNAL_HEADS_BYTES, capacity));
-        for (int i = 0; i < bits; i++) {
-          long inRing = world.random().upTo(file.limit() - JOURNAL_HEADS_BYTES - 1);
-          if (i == 0 && world.random().chance(20)) {
+      List<String> files = rot.files(BitFlipper.JOURNAL_FILES);
+      List<BitSet> sole =
+          files.stream().map(path -> JournalCopies.soleSectors(medium, rot.bytes(path))).toList();
+      for (int i = 0; i < bits; i++) {
+        if (i == 0 && medium.exists(JOURNAL) && world.random().chance(20)) {
+          if (rot.bytes(JOURNAL).limit() >= JOURNAL_HEADS_BYTES) {
             rot.flip(JOURNAL, world.random().nextInt(JOURNAL_HEADS_BYTES));
-          } else if (!sole.get((int) (inRing / Folder.SECTOR_BYTES))) {
-            rot.flip(JOURNAL, JOURNAL_HEADS_BYTES + inRing);
           }
+        } else if (!files.isEmpty()) {
+          int index = world.random().nextInt(files.size());
+          flipOutside(rot, files.get(index), sole.get(index));
         }
+      }
+    }
+  }
+
+  private void flipOutside(BitFlipper rot, String path, BitSet sparedSectors) {
+    int size = rot.bytes(path).limit();
+    if (size > 0) {
+      int position = world.random().nextInt(size);
+      if (!sparedSectors.get(position / Folder.SECTOR_BYTES)) {
+        rot.flip(path, position);
       }
     }
   }

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -23,48 +22,40 @@ final class JournalCopies {
 
   private JournalCopies() {}
 
-  /// The indexes of the ring's sectors whose group holds the only copy of a batch.
-  ///
-  /// @param ring the ring without its headers
-  static BitSet soleSectors(SimMedium medium, ByteBuffer ring) {
-    int size = ring.remaining();
-    ByteBuffer twice = ByteBuffer.allocate(2 * size).put(ring.duplicate()).put(ring.duplicate());
+  /// The indexes of a journal file's sectors whose group holds the only copy of a batch.
+  static BitSet soleSectors(SimMedium medium, ByteBuffer file) {
     StoredSlots slots = StoredSlots.of(medium);
     BitSet sectors = new BitSet();
-    for (int at = 0; at < size; at += Folder.SECTOR_BYTES) {
-      if (twice.getInt(at) == GROUP_MAGIC) {
-        int length = Math.clamp(twice.getInt(at + 32), HEADER_BYTES, size);
-        if (hasSoleCopy(medium, slots, twice.slice(at, length))) {
-          for (int part = 0; part < length; part += Folder.SECTOR_BYTES) {
-            sectors.set((at + part) % size / Folder.SECTOR_BYTES);
-          }
-        }
+    for (Group group : groups("", file)) {
+      if (hasSoleCopy(medium, slots, file.slice(group.position(), group.bytes()))) {
+        sectors.set(
+            group.position() / Folder.SECTOR_BYTES,
+            Math.ceilDiv(group.position() + group.bytes(), Folder.SECTOR_BYTES));
       }
     }
     return sectors;
   }
 
-  /// The positions of a ring's groups, the newest first.
-  static List<Integer> newestGroups(ByteBuffer ring) {
+  /// The groups in a journal file, including those from an earlier use of the file.
+  static List<Group> groups(String path, ByteBuffer file) {
     return IntStream.iterate(
-            0, at -> at + HEADER_BYTES <= ring.limit(), at -> at + Folder.SECTOR_BYTES)
-        .filter(at -> ring.getInt(at) == GROUP_MAGIC)
-        .boxed()
-        .sorted(Comparator.comparingLong(at -> -ring.getLong(at + SEQUENCE_AT)))
+            0, at -> at + HEADER_BYTES <= file.limit(), at -> at + Folder.SECTOR_BYTES)
+        .filter(at -> file.getInt(at) == GROUP_MAGIC)
+        .mapToObj(
+            at ->
+                new Group(
+                    path,
+                    at,
+                    Math.clamp(file.getInt(at + 32), HEADER_BYTES, file.limit() - at),
+                    file.getLong(at + SEQUENCE_AT)))
         .toList();
-  }
-
-  /// The length of a group, without a part that wraps around.
-  static int groupBytes(ByteBuffer ring, int at) {
-    return Math.clamp(ring.getInt(at + 32), HEADER_BYTES, ring.limit() - at);
   }
 
   private static boolean hasSoleCopy(SimMedium medium, StoredSlots slots, ByteBuffer group) {
     for (int at = HEADER_BYTES; at + HEADER_BYTES <= group.limit(); ) {
-      int length = group.getInt(at + 60);
-      int stored = group.getInt(at + 40) == 0 ? length : group.getInt(at + 40);
+      int length = group.getInt(at + 60) & 0xFF_FFFF;
       long base = group.getLong(at + 32);
-      if (stored < 0 || stored > group.limit() || base < 0) {
+      if (length > group.limit() || base < 0) {
         return false;
       }
       LogId log =
@@ -72,12 +63,18 @@ final class JournalCopies {
       long end = (long) group.getInt(at + 44) + length;
       if (length > 0
           && (endsBefore(medium, LogFiles.segment(log, base), end)
+              || hasExtents(medium, LogFiles.segment(log, base))
               || slots.hasSmallLogBelow(log, end))) {
         return true;
       }
-      at += HEADER_BYTES + Math.ceilDiv(stored, Long.BYTES) * Long.BYTES;
+      at += HEADER_BYTES + Math.ceilDiv(length, Long.BYTES) * Long.BYTES;
     }
     return false;
+  }
+
+  /// A start after a kill cuts such a segment's file back to its first extent.
+  private static boolean hasExtents(SimMedium medium, String segment) {
+    return medium.exists(segment.replaceFirst("\\.log$", ".extents"));
   }
 
   private static boolean endsBefore(SimMedium medium, String path, long position) {
@@ -87,4 +84,6 @@ final class JournalCopies {
       throw new UncheckedIOException(cause);
     }
   }
+
+  record Group(String path, int position, int bytes, long number) {}
 }

@@ -22,9 +22,9 @@ import java.util.TreeMap;
 /// Generates a scenario from a seed. Each instance is used once.
 ///
 /// Sizes are small, so that a few simulated minutes reach states that take a real broker weeks:
-/// segments hold a few KiB, the journal wraps every few dozen batches, and snapshots follow a few
-/// changes. Each seed enables only a random subset of the features, because some faults would mask
-/// others if all were enabled.
+/// segments hold a few KiB, a journal file fills every few dozen batches, and snapshots follow a
+/// few changes. Each seed enables only a random subset of the features, because some faults would
+/// mask others if all were enabled.
 public final class ScenarioGenerator {
   private static final long SAFETY_MS_MIN = 180_000;
   private static final int SAFETY_MS_SPAN = 900_000;
@@ -215,7 +215,7 @@ public final class ScenarioGenerator {
             5_000 + random.nextInt(100_000),
             random.nextInt(5_000),
             random.nextInt(20_000),
-            journal,
+            journal.withBusyShare(busyShare(keys.hashCode())),
             cache(keys.hashCode()),
             cleaner(),
             scrub(),
@@ -224,6 +224,14 @@ public final class ScenarioGenerator {
             unloading(keys.hashCode())),
         new QuorumSettings(500 + random.nextInt(20_000), 1_000, 1 << 20, 2 << 20),
         null);
+  }
+
+  /// From a sorter that never runs by itself to one that always keeps up.
+  ///
+  /// @param choice any number
+  private static double busyShare(int choice) {
+    double[] shares = {0, 0, 0.001, 0.25, 2};
+    return shares[Math.floorMod(choice, shares.length)];
   }
 
   /// Mostly so that logs begin small, and are unloaded between two appends.
@@ -240,10 +248,7 @@ public final class ScenarioGenerator {
   /// @param choice any number
   private CacheSettings cache(int choice) {
     return new CacheSettings(
-        (32 << 10) << Math.floorMod(choice, 4),
-        4 << 10,
-        (4 << 10) << Math.floorMod(choice, 3),
-        Math.floorMod(choice, 5) * 1_000L);
+        (32 << 10) << Math.floorMod(choice, 4), 4 << 10, (4 << 10) << Math.floorMod(choice, 3));
   }
 
   private ScrubSettings scrub() {

@@ -16,10 +16,9 @@ final class MixedSafeguards {
 
   static List<Safeguard> all() {
     return Stream.of(
-            // Only mixed seeds have volumes, which can be saturated.
             late(
-                "sync a segment that bypasses the journal",
-                leavesOut("log.cache.CommitSync", "performAll", "sync", null)),
+                "sync the open segments of a flush",
+                leavesOut("log.cache.Flush", "performAll", "sync", null)),
             late("keep the records of a hold", gives("log.retention.Hold", "keeps", 0)),
             late(
                 "revoke a hold's offset before a lower one is acknowledged",

@@ -30,7 +30,6 @@ public final class Safeguards {
           late(
               "treat a failed sync as a disk failure",
               does("log.cache.Flush", "performAll", "sync", "syncAllAgain"),
-              does("log.cache.CommitSync", "performAll", "sync", "syncAllAgain"),
               does("log.file.ChecksummedFile", "write", "sync", "syncAgain"),
               does("quorum.LogFile", "*", "sync", "syncAgain")),
           soon(
