@@ -42,11 +42,6 @@ public final class FaultyCalls {
     }
   }
 
-  /// Reports a segment as synced without writing its cached bytes.
-  public static void skipSync(Object segment, Runnable done) {
-    done.run();
-  }
-
   /// Accepts a tail that is only flushed, where it must be synced.
   public static boolean takeFlushedForSynced(Object stream, Predicate<Object> condition) {
     return ((Stream<?>) stream)

@@ -37,12 +37,12 @@ public final class Safeguards {
               gives("log.recovery.DirectoryRecovery", "replay", null)),
           late(
               "verify checksums after a crash",
-              gives("log.journal.JournalFormat", "payloadIsValid", 1),
+              gives("log.file.FrameHeader", "checksum", 0),
               gives("log.file.FileWindow", "crcIsValid", 1)),
           late(
               "remove the clean-shutdown markers at startup",
               leavesOut("log.file.Checkpoint", "removeCleanMark", "mark", null),
-              leavesOut("log.journal.JournalReplay", "finish", "writeHead", null)),
+              leavesOut("log.journal.JournalReplay", "finish", "write", null)),
           late("verify indexes at startup", gives("log.file.BlockFile", "crc", 0)),
           late(
               "sync a folder after a rename",
@@ -63,9 +63,9 @@ public final class Safeguards {
           late(
               "persist the log start offset before reporting it",
               leavesOut("log.LogChanges", "moveStartNow", "store", null)),
-          soon(
-              "flush the write cache before trimming the journal",
-              does("log.journal.JournalWriter", "*", "sync", "skipSync")),
+          late(
+              "store the extents before the journal's start moves",
+              leavesOut("log.cache.Flush", "index", "storeExtents", null)),
           late(
               "sync the write cache before a truncation",
               leavesOut("log.AppendQueue", "notifyIfIdle", "sync", null),
