@@ -1,6 +1,5 @@
 package barnabas.broker;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.record.BatchHeader;
@@ -15,8 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A single node whose journal has the only copy of a log's last batch, and that copy is damaged.
 class DamagedLastFrameTest {
-  private static final String JOURNAL = "journal.ring";
-
   /// From the start of the batch to its first value.
   private static final int VALUE = BatchHeader.HEADER_BYTES + 6;
 
@@ -33,8 +30,8 @@ class DamagedLastFrameTest {
       node.nodes.produce("t", 0, "lost-1", "lost-2");
       node.commit("other", "a later group shows that the frame was synced");
       node.nodes.kill(1);
-      int value = ISO_8859_1.decode(node.disk(1).bytes(JOURNAL)).toString().indexOf("lost-1");
-      node.disk(1).flipBit(JOURNAL, value - VALUE + flipped, flipped == 60 ? 1 : 0);
+      JournalText value = JournalText.find(node.disk(1), "lost-1");
+      node.disk(1).flipBit(value.path(), value.position() - VALUE + flipped, flipped == 60 ? 1 : 0);
 
       node.nodes.start(1);
       node.nodes.kill(1);
@@ -53,9 +50,8 @@ class DamagedLastFrameTest {
     commit(node, "damaged-group");
     node.commit("t", "a later group shows that the frame was synced");
     node.nodes.kill(1);
-    int name =
-        ISO_8859_1.decode(node.disk(1).bytes(JOURNAL)).toString().lastIndexOf("damaged-group");
-    node.disk(1).flipBit(JOURNAL, name, 0);
+    JournalText name = JournalText.find(node.disk(1), "damaged-group");
+    node.disk(1).flipBit(name.path(), name.position(), 0);
 
     node.nodes.start(1);
 

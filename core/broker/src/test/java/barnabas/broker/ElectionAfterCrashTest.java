@@ -6,7 +6,6 @@ import barnabas.metadata.command.ElectLeaders;
 import barnabas.replica.Partition;
 import barnabas.sim.ports.SimMedium;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -205,14 +204,12 @@ final class ElectionAfterCrashTest {
     nodes.kill(1);
     nodes.kill(2);
     SimMedium disk = cluster.disk(1);
-    int last =
-        StandardCharsets.ISO_8859_1
-            .decode(disk.bytes(JOURNAL))
-            .toString()
-            .indexOf("record-" + (RECORDS - 1));
+    JournalText last = JournalText.find(disk, "record-" + (RECORDS - 1));
     switch (damage) {
-      case BIT_BEFORE_THE_LAST_GROUP, BIT_IN_THE_LAST_GROUP -> disk.flipBit(JOURNAL, last, 0);
-      case ZEROED_LAST_GROUP -> disk.overwrite(JOURNAL, last & -4096, new byte[4096]);
+      case BIT_BEFORE_THE_LAST_GROUP, BIT_IN_THE_LAST_GROUP ->
+          disk.flipBit(last.path(), last.position(), 0);
+      case ZEROED_LAST_GROUP ->
+          disk.overwrite(last.path(), last.position() & -4096, new byte[4096]);
       case MISSING -> disk.lose(JOURNAL);
     }
   }
