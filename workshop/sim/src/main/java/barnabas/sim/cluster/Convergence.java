@@ -205,6 +205,7 @@ public final class Convergence {
             .filter(
                 name ->
                     !name.equals("metadata")
+                        && !name.equals("journal")
                         && !isSetAside(name)
                         && !(isReplica(node, name) && seen.add(name)))
             .toList();
