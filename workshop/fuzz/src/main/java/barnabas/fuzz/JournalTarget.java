@@ -1,5 +1,6 @@
 package barnabas.fuzz;
 
+import barnabas.log.file.JournalFiles;
 import barnabas.log.journal.JournalFormat;
 import barnabas.record.Lz4Block;
 import barnabas.world.Folder;
@@ -10,8 +11,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Fuzzes the journal of a killed broker. The directory must be recovered or rejected. Each part of
-/// an input is the start of one sector of the file; the first part fills both copies of the header.
+/// Fuzzes the ring of a killed broker of release 0.5. The directory must be recovered or rejected.
+/// Each part of an input is the start of one sector of the file; the first part fills both copies
+/// of the header.
 final class JournalTarget implements Target {
   /// Of a group, and of a frame.
   private static final int HEAD_BYTES = 64;
@@ -23,7 +25,29 @@ final class JournalTarget implements Target {
     SmallBroker broker = new SmallBroker();
     broker.writeRecords();
     stored = new StoredFolder(broker.disk());
-    ring = broker.disk().bytes(JournalFormat.FILE);
+    ring =
+        ringOf(
+            broker.disk().bytes(JournalFormat.FILE),
+            broker.disk().bytes(stored.paths(JournalFiles.FOLDER).getFirst()));
+  }
+
+  /// Converts the headers and the first file of a journal to a ring (docs/format/journal.md).
+  private static ByteBuffer ringOf(ByteBuffer headers, ByteBuffer groups) {
+    ByteBuffer ring = ByteBuffer.allocate(JournalFormat.HEADS_BYTES + groups.limit());
+    ring.put(0, headers, 0, JournalFormat.HEADS_BYTES);
+    ring.put(JournalFormat.HEADS_BYTES, groups, 0, groups.limit());
+    long start = groups.getLong(24);
+    for (int at = 0; at < JournalFormat.HEADS_BYTES; at += Folder.SECTOR_BYTES) {
+      ring.putInt(at + 8, 4).putInt(at + 12, 0).putLong(at + 32, groups.limit());
+      ring.putLong(at + 40, start).putLong(at + 56, start).putInt(at + 68, 1);
+    }
+    for (int at = JournalFormat.HEADS_BYTES; ring.getInt(at) != 0; at += Folder.SECTOR_BYTES) {
+      for (int frame = at + HEAD_BYTES; frame < at + ring.getInt(at + 32); ) {
+        ring.putInt(frame + 40, 0);
+        frame += HEAD_BYTES + ((ring.getInt(frame + 60) + 7) & -8);
+      }
+    }
+    return ring;
   }
 
   @Override
@@ -55,7 +79,8 @@ final class JournalTarget implements Target {
     return copy;
   }
 
-  private static Stream<byte[]> prefixes(ByteBuffer ring) {
+  /// Inputs with the header and each number of the sectors after it.
+  static Stream<byte[]> prefixes(ByteBuffer ring) {
     List<byte[]> sectors = new ArrayList<>();
     for (int at = Folder.SECTOR_BYTES; ring.getInt(at) != 0; at += Folder.SECTOR_BYTES) {
       sectors.add(Inputs.bytes(StoredFolder.withoutRoom(ring.slice(at, Folder.SECTOR_BYTES))));

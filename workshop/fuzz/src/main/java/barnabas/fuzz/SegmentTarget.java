@@ -38,7 +38,7 @@ final class SegmentTarget implements Target {
 
   @Override
   public boolean run(byte[] input) {
-    boolean whole = stored.read(paths, input, this::inspect);
+    boolean whole = stored.read(paths, input, folder -> inspect(folder, log));
     whole &= stored.read(paths, input, SegmentTarget::recover);
     whole &= stored.read(paths, input, SegmentTarget::recoverFromStart);
     return whole;
@@ -58,7 +58,8 @@ final class SegmentTarget implements Target {
     return recover(folder);
   }
 
-  private boolean inspect(Folder folder) throws IOException {
+  /// Does what `barnabas log verify` does.
+  static boolean inspect(Folder folder, LogId log) throws IOException {
     LogInspection inspection = new LogInspection(folder);
     boolean whole = inspection.faults(log).isEmpty();
     for (LogInspection.SegmentFile segment : inspection.segments(log)) {

@@ -56,16 +56,20 @@ final class StoredFolder {
 
   /// Reads a copy with that file. The reader may refuse it by an [IOException], as a start does.
   boolean read(String path, ByteBuffer content, Disk.Task<Boolean> reader) {
+    return read(
+        folder -> {
+          ChecksummedFile.write(folder, path, content);
+          return reader.run(folder);
+        });
+  }
+
+  /// Runs a task on a copy.
+  boolean read(Disk.Task<Boolean> task) {
     SimWorld world = new SimWorld(1);
     SimNode machine = world.node("broker");
     machine.medium(SmallBroker.DISK).become(image);
     machine.medium(SmallBroker.DISK).capacity(CAPACITY_BYTES);
     machine.killAfter(OPERATIONS_MAX);
-    Disk.Task<Boolean> task =
-        folder -> {
-          ChecksummedFile.write(folder, path, content);
-          return reader.run(folder);
-        };
     List<Boolean> understood = new ArrayList<>();
     machine
         .disk(SmallBroker.DISK)

@@ -10,6 +10,8 @@ enum Targets {
   REQUESTS(RequestTarget.class, "metadata replica coordinator broker"),
   BATCHES(BatchTarget.class, "record"),
   JOURNAL(JournalTarget.class, "record log"),
+  CHAIN(JournalFileTarget.class, "record log"),
+  EXTENTS(ExtentTarget.class, "record log"),
   SEGMENTS(SegmentTarget.class, "record log"),
   SNAPSHOTS(SnapshotTarget.class, "auth quorum metadata"),
   CONFIGURATION(ConfigurationTarget.class, "auth metadata security host"),
