@@ -90,8 +90,8 @@ class FlightsTest {
     nodes.await("a smaller ISR", () -> partitions(nodes).allMatch(each -> each.isr().size() == 2));
     nodes.node(1).kill();
     nodes.node(2).kill();
-    flipBit(nodes, ".log", written.getFirst());
-    flipBit(nodes, "journal.ring", written.getLast());
+    flipBit(nodes, ".*\\.log", written.getFirst());
+    flipBit(nodes, ".*/journal/\\d+", written.getLast());
     nodes.node(1).start();
     nodes.node(3).start();
     nodes.await(
@@ -106,9 +106,10 @@ class FlightsTest {
   }
 
   /// Damages a record's value in the file of node 1 that has it, and whose name has the suffix.
-  private static void flipBit(ThreeNodes nodes, String suffix, Stored record) throws IOException {
+  private static void flipBit(ThreeNodes nodes, String pathPattern, Stored record)
+      throws IOException {
     try (Stream<Path> files = Files.walk(nodes.directory(1, 0).resolve(".."))) {
-      for (Path file : files.filter(each -> each.toString().endsWith(suffix)).toList()) {
+      for (Path file : files.filter(each -> each.toString().matches(pathPattern)).toList()) {
         byte[] bytes = Files.readAllBytes(file);
         int position = new String(bytes, ISO_8859_1).indexOf(record.line.split("\t", -1)[2]);
         if (position >= 0) {
@@ -118,7 +119,7 @@ class FlightsTest {
         }
       }
     }
-    throw new AssertionError("no " + suffix + " has " + record);
+    throw new AssertionError("no " + pathPattern + " has " + record);
   }
 
   private static Stream<TopicPartitionInfo> partitions(ThreeNodes nodes)

@@ -11,9 +11,6 @@ import java.util.stream.Stream;
 
 /// Corrupts the files of a broker that is down. Owned by the running test scenario.
 public record FileCorrupter(Path data, SplittableRandom random) {
-  /// Behind the journal's two heads.
-  public static final long RING_BEGIN = 8192;
-
   /// The bits of one flip lie within so many consecutive bytes.
   public static final int FLIP_BYTES_MAX = 15;
 
@@ -43,7 +40,12 @@ public record FileCorrupter(Path data, SplittableRandom random) {
         || name.equals("clean-shutdown");
   }
 
-  public static boolean isJournal(Path file) {
+  /// Whether a file has groups of the journal, or is a spare for them.
+  public static boolean isJournalFile(Path file) {
+    return file.endsWith(Path.of("journal", String.valueOf(file.getFileName())));
+  }
+
+  public static boolean isJournalHeader(Path file) {
     return file.endsWith("journal.ring");
   }
 

@@ -73,6 +73,9 @@ record NodeDamage(
 
   private static String kind(Path file) {
     String name = String.valueOf(file.getFileName());
+    if (FileCorrupter.isJournalFile(file)) {
+      return "journal/N";
+    }
     return (file.endsWith(Path.of(METADATA, name)) ? METADATA + "/" : "")
         + name.replaceAll("\\d+", "N");
   }

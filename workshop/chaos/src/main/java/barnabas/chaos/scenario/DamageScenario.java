@@ -106,12 +106,16 @@ public record DamageScenario(
       throws IOException, InterruptedException {
     List<Path> files =
         rot.files(
-            file -> data.relativize(file).startsWith("metadata") || FileCorrupter.isJournal(file));
+            file ->
+                data.relativize(file).startsWith("metadata")
+                    || FileCorrupter.isJournalHeader(file));
     Path file = files.get(random.nextInt(files.size()));
     context
         .witness()
         .logFault(
-            FileCorrupter.isJournal(file) ? rot.flipBothHeads(file) : rot.damage(file, false));
+            FileCorrupter.isJournalHeader(file)
+                ? rot.flipBothHeads(file)
+                : rot.damage(file, false));
     boolean serves = killer.serveOrRefuse();
     context
         .figures()

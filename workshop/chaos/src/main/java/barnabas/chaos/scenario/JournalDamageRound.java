@@ -15,19 +15,20 @@ import java.util.function.LongPredicate;
 
 /// A round of [DamageScenario] that flips bits in the journal.
 ///
-/// After a kill, the journal has the only copy of the batches that were in the write cache. Those
-/// may be reported and rejected or, at the end of their log, reported and dropped. A flip anywhere
-/// else must make no difference.
+/// After a kill, the journal has the only copy of the batches that are not sorted yet. Those may be
+/// reported and rejected or, at the end of their log, reported and dropped. A flip anywhere else
+/// must make no difference.
 record JournalDamageRound(DamageScenario scenario) {
   void play(FileCorrupter rot, ClusterSnapshot before) throws IOException, InterruptedException {
-    Path ring = scenario.data().resolve("journal.ring");
-    scenario
-        .context()
-        .witness()
-        .logFault(rot.flip(ring, FileCorrupter.RING_BEGIN, ring.toFile().length()));
+    List<Path> files =
+        rot.files(FileCorrupter::isJournalFile).stream()
+            .filter(file -> JournalFrames.usedBytes(file) > 0)
+            .toList();
+    Path file = files.get(rot.random().nextInt(files.size()));
+    scenario.context().witness().logFault(rot.flip(file, 0, JournalFrames.usedBytes(file)));
     scenario.context().figures().count("journals damaged");
-    Path intact = scenario.backup().resolve(ring.getFileName());
-    var frames = JournalFrames.read(intact, Files.mismatch(intact, ring));
+    Path intact = scenario.backup().resolve(scenario.data().relativize(file));
+    var frames = JournalFrames.read(intact, Files.mismatch(intact, file));
     scenario.killer().serve();
     Map<String, String> ids = scenario.finalState().topicIds();
     List<JournalLoss> losses =

@@ -16,30 +16,37 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class JournalFramesTest {
-  private static final int RING = 8192;
-  private static final int GROUP = RING + 8192;
-  private static final int FIRST_FRAME = GROUP + 64;
-
-  /// The first frame continues at the ring's beginning.
-  private static final int SECOND_FRAME = RING + 64;
+  private static final int FIRST_FRAME = 64;
+  private static final int SECOND_FRAME = FIRST_FRAME + 4096;
 
   @TempDir private Path directory;
 
-  /// Writes a ring of three sectors. The second sector has a group from an earlier run of the
-  /// broker, and the third has a group from the current run.
+  /// File 1 has a group of two sectors, and then a group from its earlier use. File 2 has the rest
+  /// of the second append.
   @BeforeEach
   void writeJournal() throws IOException {
-    ByteBuffer file = ByteBuffer.allocate(RING + 3 * 4096).putLong(24, 7).putLong(32, 3 * 4096);
-    file.putInt(RING + 4096, 0x424A_4752).putLong(RING + 4096 + 8, 6).putInt(RING + 4096 + 32, 128);
-    file.putInt(GROUP, 0x424A_4752).putLong(GROUP + 8, 7).putInt(GROUP + 32, 64 + 4096 + 104);
+    ByteBuffer file = ByteBuffer.allocate(3 * 4096);
+    file.putInt(0, 0x424A_4752).putLong(24, 64 << 20).putInt(32, 64 + 4096 + 104);
     file.putLong(FIRST_FRAME + 16, 1).putLong(FIRST_FRAME + 24, 10).putInt(FIRST_FRAME + 60, 4030);
     file.putLong(SECOND_FRAME + 16, 1).putLong(SECOND_FRAME + 24, 20).putInt(SECOND_FRAME + 56, 2);
-    file.putInt(SECOND_FRAME + 40, 40).putInt(SECOND_FRAME + 60, 900);
-    Files.write(directory.resolve("journal.ring"), file.array());
+    file.putInt(SECOND_FRAME + 60, 2 << 24 | 40);
+    file.putInt(8192, 0x424A_4752).putLong(8192 + 24, 8192).putInt(8192 + 32, 128);
+    Files.write(path(1), file.array());
+    ByteBuffer next = ByteBuffer.allocate(4096);
+    next.putInt(0, 0x424A_4752).putLong(24, 128 << 20).putInt(32, 64 + 104);
+    next.put(FIRST_FRAME, file, SECOND_FRAME, 64).putInt(FIRST_FRAME + 60, 1 << 24 | 40);
+    Files.write(path(2), next.array());
   }
 
   @Test
-  void listsTheFramesOfTheLastRun() throws IOException {
+  void aFlipInALaterFrameMarksItsAppend() throws IOException {
+    assertThat(JournalFrames.read(path(2), FIRST_FRAME + 70))
+        .extracting(Frame::flipped)
+        .containsExactly(false, true);
+  }
+
+  @Test
+  void listsEachAppendOnceAndNoneFromAFilesEarlierUse() throws IOException {
     Uuid topic = new Uuid(0, 1);
 
     assertThat(frames(-1))
@@ -61,6 +68,10 @@ class JournalFramesTest {
   }
 
   private List<Frame> frames(long flipped) throws IOException {
-    return JournalFrames.read(directory.resolve("journal.ring"), flipped);
+    return JournalFrames.read(path(1), flipped);
+  }
+
+  private Path path(int number) {
+    return directory.resolve("%020d".formatted(number));
   }
 }
