@@ -121,6 +121,8 @@ class FinalizeTest {
 
   /// Segments, the metadata log and the journal.
   private static boolean holdsRecords(Path file) {
-    return file.toString().endsWith(".log") || file.endsWith("journal.ring");
+    return file.toString().endsWith(".log")
+        || file.endsWith("journal.ring")
+        || file.toString().matches(".*/journal/\\d+");
   }
 }
