@@ -46,6 +46,9 @@ final class Release {
   private static final Pattern LISTENS = Pattern.compile("listens at.*?://(.*)\n");
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+  /// An exit code of `workshop/releases/build`.
+  private static final int NO_HISTORY = 3;
+
   private final String classPath;
 
   private Release(String classPath) {
@@ -60,6 +63,21 @@ final class Release {
   /// The release in a checkout that is built already.
   static Release built(Path launcher) throws IOException {
     return new Release(jars(launcher.resolveSibling("tools/target/dist")));
+  }
+
+  /// The distribution of a commit, which `workshop/releases/build` builds at its first use.
+  static Release distribution(String commit) throws IOException, InterruptedException {
+    Process build =
+        new ProcessBuilder(REPOSITORY.resolve("workshop/releases/build").toString(), commit)
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    String launcher = build.inputReader().readAllAsString().strip();
+    int code = build.waitFor();
+    Assumptions.assumeFalse(code == NO_HISTORY, "this clone lacks commit " + commit);
+    if (code != 0) {
+      throw new IllegalStateException("release " + commit + " does not build");
+    }
+    return built(Path.of(launcher));
   }
 
   /// The release of a commit, with the libraries that the module's POM names for it.
@@ -183,10 +201,14 @@ final class Release {
 
   /// Starts a node of a cluster and waits until it serves.
   Node startNode(Map<String, String> keys) throws IOException {
-    Node node =
-        launch(
-            keys.entrySet().stream().map(each -> each.getKey() + "=" + each.getValue()).toList());
+    Node node = launchNode(keys);
     return node.awaitReady(TIMEOUT, () -> !address(node).isEmpty());
+  }
+
+  /// Starts a node of a cluster without waiting for it.
+  Node launchNode(Map<String, String> keys) throws IOException {
+    return launch(
+        keys.entrySet().stream().map(each -> each.getKey() + "=" + each.getValue()).toList());
   }
 
   /// Where a node listens; empty if it has refused to start.
