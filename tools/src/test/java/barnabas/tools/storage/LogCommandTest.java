@@ -11,6 +11,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -133,21 +137,50 @@ class LogCommandTest {
         .contains("the offsets before 3001 are lost", "forget the log");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void inspectShowsThatTheJournalOfAKilledBrokerIsCutOrMissing(boolean cut) throws IOException {
+  @Test
+  void inspectShowsThatTheJournalOfAKilledBrokerIsMissing() throws IOException {
     Path directory = file(".log").getParent().getParent();
     Files.delete(directory.resolve("clean-shutdown"));
-    Path journal = directory.resolve("journal.ring");
-    if (cut) {
-      try (var channel = FileChannel.open(journal, StandardOpenOption.WRITE)) {
-        channel.truncate(channel.size() / 2);
+    Files.delete(directory.resolve("journal.ring"));
+
+    assertThat(run("inspect", log, "--json").out()).contains("the newest records may be lost");
+  }
+
+  @Test
+  void inspectShowsThatAJournalFileOfAKilledBrokerIsCut() throws Exception {
+    Path directory = file(".log").getParent().getParent();
+    Path headers = directory.resolve("journal.ring");
+    Path checkpoint = directory.resolve("checkpoint");
+    Path segment = file(".log");
+    Map<Path, byte[]> running = new HashMap<>();
+    try (var broker = new Broker(folder)) {
+      broker.input("newest\n", "produce", "t").done();
+      try (var files = Files.walk(directory)) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          boolean isJournal = file.startsWith(directory.resolve("journal"));
+          if (isJournal || List.of(headers, checkpoint, segment).contains(file)) {
+            byte[] bytes = Files.readAllBytes(file);
+            running.put(file, isJournal ? Arrays.copyOf(bytes, 100) : bytes);
+          }
+        }
       }
-    } else {
-      Files.delete(journal);
+    }
+    Files.delete(directory.resolve("clean-shutdown"));
+    for (var file : running.entrySet()) {
+      Files.write(file.getKey(), file.getValue());
     }
 
     assertThat(run("inspect", log, "--json").out()).contains("the newest records may be lost");
+  }
+
+  @Test
+  void inspectRefusesAJournalWhoseHeadersAreCut() throws IOException {
+    Path headers = file(".log").getParent().resolveSibling("journal.ring");
+    try (var channel = FileChannel.open(headers, StandardOpenOption.WRITE)) {
+      channel.truncate(100);
+    }
+
+    assertThat(run("inspect", log).err()).contains("journal.ring is truncated");
   }
 
   @Test
