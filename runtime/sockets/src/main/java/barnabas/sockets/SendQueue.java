@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class SendQueue {
 
   /// Direct buffers of at least this size are not copied.
-  private static final int LARGE_MEMORY_BYTES = 16 << 10;
+  private static final int LARGE_MEMORY_BYTES = 4 << 10;
 
   /// File slices of at least this size use `sendfile`. For smaller ones, gathering saves more in
   /// system calls than the copy costs. Measured with 50 bytes on either side: 10 against 20 us of
@@ -34,7 +34,7 @@ final class SendQueue {
   /// The bytes that one connection may send per turn, for fairness.
   private static final int SEND_BYTES_PER_TURN = 4 << 20;
 
-  private static final int PARTS_MAX = 16;
+  private static final int PARTS_MAX = 64;
 
   private final HostLoop loop;
   private final Transport transport;

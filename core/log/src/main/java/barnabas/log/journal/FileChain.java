@@ -51,8 +51,11 @@ final class FileChain {
   private long usedBytes;
   private @Nullable File preparing;
   private boolean isClosed;
-  private boolean hasLongGroups;
+
   private boolean lacksSpace;
+
+  /// The bytes of the last file's long groups, less those of its short ones.
+  private long longExcessBytes;
 
   /// The journal's part.
   interface Owner {
@@ -187,9 +190,11 @@ final class FileChain {
     if (file.oldestMs == Long.MAX_VALUE) {
       file.oldestMs = loop.wallMs();
     }
+    longExcessBytes =
+        (JournalFiles.position(position) == 0 ? 0 : longExcessBytes) + (isLong ? bytes : -bytes);
     FileSlice place = requireNonNull(file.open).slice(JournalFiles.position(position), bytes);
     position += bytes;
-    hasLongGroups = isLong;
+
     prepare();
     return place;
   }
@@ -295,7 +300,7 @@ final class FileChain {
             return folder.openDurable(path);
           });
     } else if (isDue && mayGrow) {
-      boolean isFilled = !hasLongGroups;
+      boolean isFilled = longExcessBytes <= 0;
       int size =
           isFilled || isBounded()
               ? settings.fileBytesMin()

@@ -1,5 +1,6 @@
 package barnabas.log.journal;
 
+import barnabas.log.file.JournalFiles;
 import barnabas.world.Invariant;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -83,9 +84,11 @@ final class GroupWrites {
   }
 
   /// Completes the group, which is in flight from now on.
-  Write seal(long position) {
+  Write seal(long position, int space) {
     JournalGroup group = slots.get(slot);
-    List<ByteBuffer> parts = group.seal(runId, unwrittenGroup(), inFlight.size());
+    List<ByteBuffer> parts =
+        group.seal(
+            runId, unwrittenGroup(), inFlight.size(), JournalFiles.position(position) + space);
     inFlight.addLast(
         new Write(slot, position, (int) JournalFormat.roundUpToSectors(group.length()), parts));
     return inFlight.getLast();

@@ -166,7 +166,7 @@ public final class Journal {
       reclaimIfFileEnded();
       return;
     }
-    GroupWrites.Write write = writes.seal(files.position());
+    GroupWrites.Write write = writes.seal(files.position(), files.space());
     FileSlice place =
         files.take(write.bytes, writes.batchBytes(), write.bytes > settings.shortGroupBytes());
     long startNanos = loop.nanos();

@@ -156,7 +156,7 @@ public final class JournalFormat {
     buffer.putInt(32, head.length);
     buffer.putInt(36, head.frameCount);
     buffer.putLong(40, head.overlapped);
-    buffer.putLong(48, 0);
+    buffer.putLong(48, head.fileBytes);
     buffer.putLong(56, 0);
     buffer.putInt(4, FrameHeader.checksum(crc, buffer, 8, GROUP_HEAD_BYTES - 8));
   }
@@ -176,7 +176,8 @@ public final class JournalFormat {
         buffer.getLong(offset + 24),
         buffer.getInt(offset + 32),
         buffer.getInt(offset + 36),
-        buffer.getLong(offset + 40));
+        buffer.getLong(offset + 40),
+        buffer.getLong(offset + 48));
   }
 
   /// Appends a frame of so many bytes that belongs to no log.
@@ -210,10 +211,17 @@ public final class JournalFormat {
   /// @param length bytes of header and frames, excluding the padding to whole sectors
   /// @param overlapped the number of earlier groups that were not known to be durable when this
   ///   group's write began
+  /// @param fileBytes the size of its file; 0 in a ring
   record GroupHeader(
-      long runId, long group, long position, int length, int frameCount, long overlapped) {
+      long runId,
+      long group,
+      long position,
+      int length,
+      int frameCount,
+      long overlapped,
+      long fileBytes) {
     GroupHeader(long runId, long group, long position, int length, int frameCount) {
-      this(runId, group, position, length, frameCount, 0);
+      this(runId, group, position, length, frameCount, 0, 0);
     }
   }
 }

@@ -101,7 +101,7 @@ final class JournalGroup {
   }
 
   /// Completes the group, and returns its buffers: whole, aligned sectors.
-  List<ByteBuffer> seal(long runId, long number, int overlapped) {
+  List<ByteBuffer> seal(long runId, long number, int overlapped, int fileBytes) {
     while (copies.position() % Folder.SECTOR_BYTES != 0) {
       copies.putLong(0);
     }
@@ -109,7 +109,8 @@ final class JournalGroup {
     JournalFormat.putGroupHead(
         crc,
         copies,
-        new JournalFormat.GroupHeader(runId, number, position, length, frameCount, overlapped));
+        new JournalFormat.GroupHeader(
+            runId, number, position, length, frameCount, overlapped, fileBytes));
     return parts;
   }
 

@@ -17,10 +17,10 @@ public record JournalHeaders(@Nullable JournalHeader first, @Nullable JournalHea
   ///   know
   public static JournalHeaders read(DiskFile file) throws IOException {
     ByteBuffer sectors = Folder.alignedBuffer(JournalFormat.HEADS_BYTES);
-    if (file.read(0, sectors) < JournalFormat.HEADS_BYTES) {
+    if (file.read(0, sectors) < Folder.SECTOR_BYTES) {
       throw new IOException(JournalFormat.FILE + " is truncated");
     }
-    return of(sectors, file.size());
+    return of(sectors.clear(), file.size());
   }
 
   /// Decodes both copies of the header.

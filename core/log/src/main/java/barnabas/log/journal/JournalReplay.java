@@ -64,11 +64,15 @@ public final class JournalReplay {
     this.endPosition = head.startPosition();
     this.read = head.clean();
     long missing = JournalFormat.HEADS_BYTES + head.capacityBytes() - file.size();
-    if (missing > 0) {
+    if (head.isOfRing() && missing > 0) {
       searchedBytes = head.capacityBytes();
-      String message = "%s has lost its last %d bytes".formatted(JournalFormat.FILE, missing);
-      damages.add(new JournalDamage(message, List.of(), false));
+      noteCut(JournalFormat.FILE, missing);
     }
+  }
+
+  private void noteCut(String path, long missingBytes) {
+    String message = "%s has lost its last %d bytes".formatted(path, missingBytes);
+    damages.add(new JournalDamage(message, List.of(), false));
   }
 
   /// Opens a directory's journal, creating it if necessary, and deletes the files that it has
@@ -277,9 +281,11 @@ public final class JournalReplay {
     }
 
     void run() throws IOException {
+      JournalFormat.GroupHeader last = null;
       while (true) {
         JournalFormat.GroupHeader group = nextHead();
         if (group != null) {
+          last = group;
           wereDurableBefore(group.group() - group.overlapped());
           noteRead(endPosition, group.length());
         }
@@ -294,6 +300,7 @@ public final class JournalReplay {
         JournalFormat.GroupHeader later = window.laterGroup(endPosition, nextGroup, searchedBytes);
         if (later == null) {
           endAt(group, allLegible);
+          checkSize(last);
           return;
         }
         if (!allLegible) {
@@ -305,6 +312,17 @@ public final class JournalReplay {
         holes.put(nextGroup, damage(later, group != null && allLegible));
         endPosition = later.position();
         nextGroup = later.group();
+      }
+    }
+
+    /// A file gets its whole size before its first group, so no crash leaves it shorter.
+    private void checkSize(JournalFormat.@Nullable GroupHeader last) throws IOException {
+      if (last != null && last.fileBytes() > 0) {
+        String path = JournalFiles.path(JournalFiles.number(last.position()));
+        long missing = last.fileBytes() - LogTasks.sizeOf(folder, path);
+        if (missing > 0) {
+          noteCut(path, missing);
+        }
       }
     }
 

@@ -24,7 +24,7 @@ public final class DirectoryFormat {
     if (folder.exists(JournalFormat.FILE)) {
       DiskFile ring = folder.openDurable(JournalFormat.FILE);
       try {
-        if (ring.size() >= JournalFormat.HEADS_BYTES) {
+        if (ring.size() >= Folder.SECTOR_BYTES) {
           JournalHeaders.read(ring);
         }
       } finally {

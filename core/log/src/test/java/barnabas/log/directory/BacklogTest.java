@@ -15,7 +15,6 @@ import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.DiskFaults.Kind;
 import barnabas.sim.ports.DiskFaults.Operation;
 import barnabas.sim.ports.SimTuning;
-import barnabas.world.Folder;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -95,11 +94,14 @@ final class BacklogTest {
   @Test
   void aDeletedLogIsNeverWrittenTwiceAndTheOtherIsSortedToFreeItsFiles() throws IOException {
     appendToBoth(1_000);
+    long before = journalBytes();
 
     delete(OTHER);
     w.world.runFor(10_000);
 
-    assertThat(journalBytes()).isLessThan(5 << 20);
+    // The batches of two files may stay dead. They take a third of six files, and one is a spare.
+    assertThat(before).isGreaterThanOrEqualTo(12 << 20);
+    assertThat(journalBytes()).isLessThanOrEqualTo(7 << 20);
     assertThat(operations)
         .noneMatch(
             each -> each.kind() == Kind.WRITE && each.path().equals(LogFiles.segment(OTHER, 0)));
@@ -199,14 +201,8 @@ final class BacklogTest {
   void aDamagedFrameCostsOnlyItsOwnRecords() throws IOException {
     appendToBoth(200);
     String file = JournalRig.journalFiles(w.medium()).getFirst();
-    w.medium()
-        .flipBit(
-            file,
-            ISO_8859_1
-                .decode(w.medium().bytes(file))
-                .toString()
-                .lastIndexOf("7:xxx", 8 * 3 * Folder.SECTOR_BYTES - 1),
-            1);
+    String text = ISO_8859_1.decode(w.medium().bytes(file)).toString();
+    w.medium().flipBit(file, text.indexOf("7:xxx", text.indexOf("7:xxx") + 1), 1);
 
     List<Integer> refused =
         IntStream.range(0, 200)
