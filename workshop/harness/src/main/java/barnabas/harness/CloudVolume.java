@@ -30,6 +30,11 @@ public final class CloudVolume implements AutoCloseable {
   /// @param folder is created if it is missing
   /// @throws IOException with the cause, such as missing privileges
   public static CloudVolume mount(Type type, Path folder) throws IOException {
+    return mount(type, folder, false);
+  }
+
+  /// The same, optionally with a volatile write cache, like that of a consumer SSD.
+  public static CloudVolume mount(Type type, Path folder, boolean hasCache) throws IOException {
     Files.createDirectories(folder);
     Path work = Files.createTempDirectory("barnabas-volume");
     for (String name : List.of(SCRIPT, "cloud-volume.c")) {
@@ -45,17 +50,28 @@ public final class CloudVolume implements AutoCloseable {
             type.fileSystem(),
             String.valueOf(type.mibPerSecond()),
             String.valueOf(type.operationsPerSecond()),
-            String.valueOf(type.latencyMicros()));
+            String.valueOf(type.latencyMicros()),
+            hasCache ? "1" : "0");
     var volume = new CloudVolume(new ProcessBuilder(command).start());
-    volume.awaitMount();
+    volume.awaitReady();
     return volume;
+  }
+
+  /// Cuts the power of the write cache: no later write becomes durable, although all succeed.
+  /// [#remount] then also drops a random part of the sectors that were not flushed.
+  public void cutPower() throws IOException {
+    ask("cut");
   }
 
   /// Unmounts the file system, which must have no open files, and mounts it again.
   public void remount() throws IOException {
-    script.getOutputStream().write('\n');
-    script.getOutputStream().flush();
-    awaitMount();
+    ask("mount");
+  }
+
+  private void ask(String command) throws IOException {
+    script.outputWriter().write(command + "\n");
+    script.outputWriter().flush();
+    awaitReady();
   }
 
   /// Unmounts the volume and deletes its contents.
@@ -67,8 +83,8 @@ public final class CloudVolume implements AutoCloseable {
     }
   }
 
-  private void awaitMount() throws IOException {
-    if (!"mounted".equals(script.inputReader().readLine())) {
+  private void awaitReady() throws IOException {
+    if (!"ready".equals(script.inputReader().readLine())) {
       throw new IOException("can't mount an emulated volume: " + endScript());
     }
   }

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Mounts an emulated cloud volume, prints "mounted", and removes the volume when the standard input ends.
-# Each line of input unmounts the file system and mounts it again.
+# Mounts an emulated cloud volume, prints "ready", and removes the volume when the standard input ends.
+# The input line "cut" cuts the power. "mount" unmounts the file system, restores the power, and mounts again.
 # CloudVolume runs a copy of this script in a temporary folder, which the script deletes.
-#   cloud-volume.sh TEMPORARY_FOLDER MOUNT_POINT xfs|ext4 MIB_PER_S IOPS LATENCY_US
+#   cloud-volume.sh TEMPORARY_FOLDER MOUNT_POINT xfs|ext4 MIB_PER_S IOPS LATENCY_US HAS_CACHE
 set -euo pipefail
-work=$1 mount_point=$2 file_system=$3
+work=$1 mount_point=$2 file_system=$3 has_cache=$7
 device=
 settings=()
 
@@ -49,8 +49,8 @@ esac
 touch "$work/volume"
 "$work/cloud-volume" "$work/backing" "$work/volume" "${@:4}"
 device=$(losetup --find --show --direct-io=on "$work/volume")
-# A cloud volume has no volatile cache to flush.
-configure queue/write_cache 'write through'
+# The kernel sends flushes only to a device with a volatile cache, which cloud volumes usually lack.
+if [ "$has_cache" = 1 ]; then configure queue/write_cache 'write back'; else configure queue/write_cache 'write through'; fi
 # The volume gets 3% of the machine's limit of dirty pages. A buffered writer is then slowed to the volume's
 # bandwidth within seconds, as it is in a long run.
 [ -e "/sys/block/${device##*/}/bdi/strict_limit" ] || fail "it needs Linux 6.2 or later"
@@ -59,9 +59,16 @@ configure bdi/strict_limit 1
 mount -o noatime "$device" "$mount_point"
 # Apache Kafka refuses a log directory with a folder that is not a partition.
 rm -df "$mount_point/lost+found"
-echo mounted
-while read -r _; do
-  umount "$mount_point"
-  mount -o noatime "$device" "$mount_point"
-  echo mounted
+echo ready
+while read -r command; do
+  if [ "$command" = cut ]; then
+    chmod 0 "$work/volume"
+  else
+    umount "$mount_point"
+    blockdev --flushbufs "$device"
+    chmod 600 "$work/volume"
+    blockdev --flushbufs "$device"
+    mount -o noatime "$device" "$mount_point"
+  fi
+  echo ready
 done

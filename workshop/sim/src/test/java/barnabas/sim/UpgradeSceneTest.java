@@ -44,7 +44,7 @@ class UpgradeSceneTest {
 
   /// The files whose versions are raised, or that others rest on.
   private static final String RAISED =
-      "journal.ring|clean-shutdown.*|checkpoint.*|metadata.*|barn.*";
+      "journal.*|clean-shutdown.*|checkpoint.*|metadata.*|barn.*";
 
   private static final Scenario.Broker SHAPE =
       new Scenario.Broker(

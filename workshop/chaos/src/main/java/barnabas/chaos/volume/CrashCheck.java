@@ -14,9 +14,9 @@ import org.apache.kafka.common.KafkaException;
 /// alone, so no replica hides a loss. Each round has a new random volume, and ends with a read of
 /// all records.
 public final class CrashCheck {
-  private static final String BYPASSED = " while logs bypassed the journal";
+  private static final String BACKLOG = " with a backlog of unsorted records";
   private static final String OVERLAPPED = " while journal writes overlapped";
-  private static final String COMPRESSED = " while the journal was compressed";
+
   private static final String KILLS = "kills";
   private static final String CUTS = "power cuts";
   private static final String LOSSY_CUTS = CUTS + " that dropped an unsynced file";
@@ -56,8 +56,7 @@ public final class CrashCheck {
       }
     }
     check.figures.lines().forEach(System.out::println);
-    for (String required :
-        List.of(LOSSY_CUTS, CUTS + BYPASSED, CUTS + OVERLAPPED, CUTS + COMPRESSED)) {
+    for (String required : List.of(LOSSY_CUTS, CUTS + BACKLOG, CUTS + OVERLAPPED)) {
       if (check.figures.counted(required) == 0) {
         throw new Violation("the run covers each write path", "there were no " + required);
       }
@@ -84,9 +83,8 @@ public final class CrashCheck {
 
   /// Whether a write path is in use that has not had a power cut yet.
   private boolean lacksCut(JournalUse use) {
-    return (use.bypasses() && figures.counted(CUTS + BYPASSED) == 0)
-        || (use.overlaps() && figures.counted(CUTS + OVERLAPPED) == 0)
-        || (use.compresses() && figures.counted(CUTS + COMPRESSED) == 0);
+    return (use.hasBacklog() && figures.counted(CUTS + BACKLOG) == 0)
+        || (use.overlaps() && figures.counted(CUTS + OVERLAPPED) == 0);
   }
 
   private void crash(VolumeCluster cluster, List<Load> mix, boolean plansCut) throws Exception {
@@ -103,9 +101,9 @@ public final class CrashCheck {
     }
     String fault = cutsPower ? CUTS : KILLS;
     figures.count(fault);
-    figures.count(fault + BYPASSED, use.bypasses() ? 1 : 0);
+    figures.count(fault + BACKLOG, use.hasBacklog() ? 1 : 0);
     figures.count(fault + OVERLAPPED, use.overlaps() ? 1 : 0);
-    figures.count(fault + COMPRESSED, use.compresses() ? 1 : 0);
+
     System.out.printf("%s under %s; %s%n", cutsPower ? "power cut" : "SIGKILL", mix, use);
     node.process().useLoops(random.nextInt(1, 4));
     cluster.start();

@@ -8,17 +8,16 @@ import org.apache.kafka.common.TopicPartition;
 
 /// The shape of a topic's traffic, and the content of its records. Each batch has one record.
 enum Load {
-  /// Random bytes that saturate a volume, and then bypass the journal.
+  /// Saturates a volume, so that the records stay in the journal.
   BULK(48, 15 << 10),
   /// The same with one replica, so that no other node can repair a loss.
   BULK_UNREPLICATED(48, 15 << 10),
-  /// Compressible batches on so many partitions that they stay in the journal.
+  /// Small batches on many partitions.
   WIDE(100, 3 << 10),
   /// Too little to saturate a volume, so that journal writes overlap.
   LIGHT(2, 200);
 
   private static final byte[] RANDOM = new byte[16 << 20];
-  private static final int WIDE_REPETITIONS = 4;
 
   static {
     new SplittableRandom(1).nextBytes(RANDOM);
@@ -39,11 +38,6 @@ enum Load {
   byte[] value(int partition, long offset) {
     long id = (long) ordinal() << 56 | (long) partition << 40 | offset;
     int from = new SplittableRandom(id).nextInt(RANDOM.length - valueBytes);
-    int length = this == WIDE ? valueBytes / WIDE_REPETITIONS : valueBytes;
-    var value = ByteBuffer.allocate(valueBytes);
-    while (value.hasRemaining()) {
-      value.put(RANDOM, from, length);
-    }
-    return value.putLong(0, id).array();
+    return ByteBuffer.allocate(valueBytes).put(RANDOM, from, valueBytes).putLong(0, id).array();
   }
 }

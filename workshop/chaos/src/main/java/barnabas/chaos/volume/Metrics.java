@@ -30,10 +30,4 @@ record Metrics(List<String> lines) {
         .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
         .sum();
   }
-
-  /// As leader and follower, of all topics whose names contain that of the load.
-  double appendedBytes(Load load) {
-    return sum("topic_in_bytes_total", load.name())
-        + sum("replica_copied_bytes_total", load.name());
-  }
 }

@@ -3,13 +3,17 @@ package barnabas.chaos.volume;
 import barnabas.chaos.process.Pause;
 import barnabas.chaos.process.Plan;
 import barnabas.harness.Distribution;
+import barnabas.harness.Node;
 import barnabas.sim.check.Violation;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
-/// Upgrades two of three nodes, and crashes both while their logs bypass the journal. The earlier
-/// release must then recover their directories, with all acknowledged records.
+/// Upgrades two of three nodes, and crashes both with records that are not sorted. After a start
+/// and a clean stop of the new release, the earlier one must serve all acknowledged records.
 public final class RollbackCheck {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
   private RollbackCheck() {}
 
   public static void run(Plan plan) throws Exception {
@@ -25,11 +29,19 @@ public final class RollbackCheck {
       start(cluster, upgraded, plan.launcher());
 
       cluster.write(List.of(Load.values()));
-      awaitBypass(cluster, upgraded.getFirst());
+      awaitUnsorted(cluster, upgraded.getFirst());
       upgraded.getFirst().process().kill();
-      awaitBypass(cluster, upgraded.getLast());
+      awaitUnsorted(cluster, upgraded.getLast());
       upgraded.getLast().cutPower();
+      start(cluster, upgraded, plan.launcher());
 
+      cluster.write(List.of(Load.values()));
+      for (VolumeNode node : upgraded) {
+        awaitUnsorted(cluster, node);
+        if (node.process().stop(TIMEOUT) == Node.RUNNING) {
+          throw new Violation("a stop under load ends", "not within a minute");
+        }
+      }
       start(cluster, upgraded, plan.earlier());
       cluster.verify();
     }
@@ -43,16 +55,13 @@ public final class RollbackCheck {
     System.out.println("two nodes have recovered with " + launcher);
   }
 
-  private static void awaitBypass(VolumeCluster cluster, VolumeNode node) throws Exception {
+  private static void awaitUnsorted(VolumeCluster cluster, VolumeNode node) throws Exception {
     cluster.await(
-        "logs bypass the journal",
+        "records are not sorted",
         () -> {
           JournalUse use = JournalUse.measure(node);
           System.out.println("node " + node.id() + ": " + use);
-          if (use.overlaps()) {
-            throw new Violation("journal writes overlap only after finalize", use.toString());
-          }
-          return use.bypasses();
+          return use.unsortedBytes() > 0;
         });
   }
 }

@@ -24,7 +24,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
-/// Nodes on a volume each, and the writers of their topics. Owned by the check's main thread.
+/// Nodes on a volume each, with a volatile write cache, and the writers of their topics. Owned by
+/// the check's main thread.
 final class VolumeCluster implements AutoCloseable {
   /// A sixth of gp3's bandwidth, so that two cores can saturate three.
   static final CloudVolume.Type SMALL_VOLUME = new CloudVolume.Type(20, 3_000, 700, "xfs");
@@ -61,7 +62,7 @@ final class VolumeCluster implements AutoCloseable {
               "replica.lag.time.max.ms=5000");
       Path log = folder.resolve("broker-" + id + ".log");
       Node process = cluster.add(Distribution.withFile(Path.of(launcher)), log, "", settings);
-      nodes.add(new VolumeNode(id, process, CloudVolume.mount(type, mount), mount, port));
+      nodes.add(new VolumeNode(id, process, CloudVolume.mount(type, mount, true), mount, port));
     }
     start();
     await("all brokers are registered", () -> admin.describeCluster().nodes().get().size() == size);

@@ -4,11 +4,13 @@ import barnabas.chaos.process.Storage;
 import barnabas.harness.CloudVolume;
 import barnabas.harness.Node;
 import barnabas.harness.Program;
+import barnabas.harness.Wait;
 import barnabas.sim.check.Violation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
@@ -18,12 +20,22 @@ record VolumeNode(int id, Node process, CloudVolume volume, Path mount, int metr
     return Metrics.scrape(metricsPort);
   }
 
-  /// Shuts the file system down under the running process, kills that, and mounts the volume again.
+  /// Cuts the volume's power, shuts the file system down, kills the process, and mounts the volume
+  /// again. The process is paused first, since it would acknowledge writes that the volume drops.
   ///
   /// @return whether an unsynced file was lost, which shows that the cut works
   boolean cutPower() throws IOException, InterruptedException {
     byte[] content = "unsynced".getBytes(StandardCharsets.UTF_8);
     Path file = Files.write(mount.resolve("unsynced-" + process.pid()), content);
+    Path status = Path.of("/proc", String.valueOf(process.pid()), "status");
+    process.pause();
+    if (!Wait.poll(
+        Duration.ofMinutes(1),
+        Duration.ofMillis(1),
+        () -> Files.readString(status).contains("(stopped)"))) {
+      throw new IOException("node " + id + " does not pause");
+    }
+    volume.cutPower();
     Storage.PoweredDisk.cutPower(mount);
     process.kill();
     volume.remount();
