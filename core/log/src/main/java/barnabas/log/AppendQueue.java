@@ -169,7 +169,7 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
     return waiting.isEmpty() && journaled.isEmpty() && idleTasks.isEmpty();
   }
 
-  /// Whether a segment has or will get bytes that are not synced in its file.
+  /// Whether a segment has or will get bytes that its tail has not synced.
   boolean isUnsynced(Segment segment) {
     SegmentTail tail = segment.tail();
     return (tail != null && !tail.isSynced()) || firstWaiting(segment) != null;
@@ -191,18 +191,18 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
     }
   }
 
-  /// Records before this offset are synced in their files.
+  /// Records before this offset are synced in their files, or have stored extents.
   long fileSyncedOffset() {
     return unsynced.isEmpty() ? offsets.written() : unsynced.getFirst().syncedOffset();
   }
 
-  /// Syncs all appends so far in their files, in the background.
+  /// Syncs all appends so far in the background, so that a start needs no replay for them.
   void syncFiles() {
     syncWanted = offsets.end();
     unsynced.forEach(tail -> tail.sync(Priority.NEXT));
   }
 
-  /// Runs `task` once the readable records are in their files, or fails `outcome` if the disk has
+  /// Runs `task` once a task finds the readable records by name, or fails `outcome` if the disk has
   /// no space for them; possibly before this call returns.
   void flush(Runnable task, Outcome<?> outcome) {
     Countdown left =
@@ -251,7 +251,7 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
     }
   }
 
-  /// Runs `task` once all appends are synced in their files, and no journal write is pending; never
+  /// Runs `task` once the tails have synced all appends, and no journal write is pending; never
   /// before this call returns. The log must refuse further appends.
   ///
   /// The task can't sync those bytes itself: Linux reports a failed write to the first sync, and

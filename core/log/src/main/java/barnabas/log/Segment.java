@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An *open* segment has its block index in memory, and takes appends. It may have given up its
 /// file descriptor, which only reads of the file need. Of a closed segment, only the size and the
-/// offset range stay in memory, and its tail until it is sorted.
+/// offset range stay in memory, and a tail that was not sorted when it closed.
 public final class Segment implements JournalEntry.Target, SegmentIndex {
 
   private final long baseOffset;
@@ -37,6 +37,9 @@ public final class Segment implements JournalEntry.Target, SegmentIndex {
   private long opening;
   private long usedNanos;
 
+  /// See [#writtenNanos()].
+  private long writtenNanos;
+
   /// The block checks in progress, whose results need the index.
   private int checks;
 
@@ -50,7 +53,8 @@ public final class Segment implements JournalEntry.Target, SegmentIndex {
   private long maxTimestamp = -1;
   private long changedMs = -1;
 
-  Segment(SegmentExtent facts, BlockCache readBlocks) {
+  Segment(SegmentExtent facts, BlockCache readBlocks, long nowNanos) {
+    this.writtenNanos = nowNanos;
     this.readBlocks = readBlocks;
     this.baseOffset = facts.baseOffset();
     this.size = facts.size();
@@ -225,6 +229,7 @@ public final class Segment implements JournalEntry.Target, SegmentIndex {
     file = null;
     blocks = null;
     if (dropped != null) {
+      writtenNanos = dropped.writtenNanos();
       tail = null;
       isTracked = false;
       dropped.close();
@@ -237,6 +242,11 @@ public final class Segment implements JournalEntry.Target, SegmentIndex {
 
   long usedNanos() {
     return usedNanos;
+  }
+
+  /// The journal has written none of its bytes after this time.
+  long writtenNanos() {
+    return tail != null ? tail.writtenNanos() : writtenNanos;
   }
 
   /// Whether its age is known, at least from the file's times.

@@ -54,7 +54,7 @@ public final class Segments {
     this.loop = environment.loop();
     this.lane = log.lane();
     this.owner = owner;
-    facts.forEach(each -> all.add(new Segment(each, environment.readBlocks())));
+    facts.forEach(each -> all.add(new Segment(each, environment.readBlocks(), loop.nanos())));
   }
 
   public Segment active() {
@@ -267,7 +267,8 @@ public final class Segments {
     long base = active().nextOffset();
     Invariant.equal(
         base, state.offsets().end(), "a new segment must begin at the log end offset", log);
-    Segment added = new Segment(new SegmentExtent(base, 0, base), environment.readBlocks());
+    Segment added =
+        new Segment(new SegmentExtent(base, 0, base), environment.readBlocks(), loop.nanos());
     all.add(added);
     Opening first = new Opening(environment.segmentFiles(), then);
     opening.put(base, first);
@@ -339,13 +340,9 @@ public final class Segments {
 
   /// The same for a segment whose records are deleted, so that the journal must erase its copies.
   void erase(Segment segment) {
-    long nowMs = loop.wallMs();
-    // Record timestamps are the only sign of an old segment's age.
-    long writtenMs =
-        segment.tail() instanceof SegmentTail tail
-            ? nowMs - tail.idleMs()
-            : segment.newestMs() < 0 ? nowMs : Math.min(nowMs, segment.newestMs());
-    environment.journal().erase(writtenMs);
+    // Timestamps can't tell a segment's age, since producers choose them.
+    long idleNanos = loop.nanos() - segment.writtenNanos();
+    environment.journal().erase(loop.wallMs() - idleNanos / 1_000_000);
     discard(segment);
   }
 
@@ -361,7 +358,7 @@ public final class Segments {
     int index = all.indexOf(old.getFirst());
     all.removeAll(old);
     rewritten(old);
-    Segment added = new Segment(facts, environment.readBlocks());
+    Segment added = new Segment(facts, environment.readBlocks(), loop.nanos());
     all.add(index, added);
     return added;
   }
@@ -416,7 +413,7 @@ public final class Segments {
     if (copying != null) {
       copying.cut(facts);
     }
-    facts.forEach(each -> all.add(new Segment(each, environment.readBlocks())));
+    facts.forEach(each -> all.add(new Segment(each, environment.readBlocks(), loop.nanos())));
   }
 
   private void opened(Segment segment, LoadedSegment loaded, Opening asking) {

@@ -87,7 +87,7 @@ public final class DumpCommand implements Callable<Integer> {
       logs.warnIfUnclean(terminal);
       LogInspection inspection = logs.inspection();
       LogId id = logs.chosen(List.of(log)).getFirst();
-      for (LogInspection.SegmentFile segment : inspection.segments(id)) {
+      for (LogInspection.Segment segment : inspection.segments(id)) {
         boolean wanted = segment.nextBase() > from && count > 0 && !terminal.out().closed();
         if (wanted && index) {
           blocks(inspection, id, segment);
@@ -99,7 +99,7 @@ public final class DumpCommand implements Callable<Integer> {
     return 0;
   }
 
-  private void blocks(LogInspection inspection, LogId id, LogInspection.SegmentFile segment)
+  private void blocks(LogInspection inspection, LogId id, LogInspection.Segment segment)
       throws IOException {
     var table =
         new Table(
@@ -127,9 +127,9 @@ public final class DumpCommand implements Callable<Integer> {
 
   /// Prints a segment as it is scanned.
   private final class Printer implements LogInspection.Visitor {
-    private final LogInspection.SegmentFile segment;
+    private final LogInspection.Segment segment;
 
-    Printer(LogInspection.SegmentFile segment) {
+    Printer(LogInspection.Segment segment) {
       this.segment = segment;
     }
 

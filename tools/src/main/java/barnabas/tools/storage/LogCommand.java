@@ -47,7 +47,7 @@ public record LogCommand(Terminal terminal) {
       LogInspection inspection = logs.inspection();
       var table = new Table("LOG", "TOPIC", "PARTITION", "FIRST OFFSET", "SEGMENTS", "BYTES");
       for (LogId log : inspection.logs()) {
-        List<LogInspection.SegmentFile> segments = inspection.segments(log);
+        List<LogInspection.Segment> segments = inspection.segments(log);
         table.add(
             log,
             logs.topic(log),
@@ -162,8 +162,8 @@ public record LogCommand(Terminal terminal) {
     }
   }
 
-  static long bytes(List<LogInspection.SegmentFile> segments) {
-    return segments.stream().mapToLong(LogInspection.SegmentFile::bytes).sum();
+  static long bytes(List<LogInspection.Segment> segments) {
+    return segments.stream().mapToLong(LogInspection.Segment::bytes).sum();
   }
 
   /// Verifies the selected logs from start to end.
@@ -198,12 +198,12 @@ public record LogCommand(Terminal terminal) {
       }
       long read = 0;
       for (LogId log : chosen) {
-        List<LogInspection.SegmentFile> segments = inspection.segments(log);
+        List<LogInspection.Segment> segments = inspection.segments(log);
         long end = inspection.startOffset(log);
         long batches = 0;
         List<Damage> lost = new ArrayList<>(inspection.missing(log));
         lost.forEach(one -> addDamage(log, null, one));
-        for (LogInspection.SegmentFile segment : segments) {
+        for (LogInspection.Segment segment : segments) {
           LogInspection.Check found = inspection.check(log, segment);
           note(log, segment, found);
           batches += found.batches();
@@ -230,7 +230,7 @@ public record LogCommand(Terminal terminal) {
       damages.add(log, segment, one.fromOffset(), one.toOffset() - 1, one.message());
     }
 
-    private void note(LogId log, LogInspection.SegmentFile segment, LogInspection.Check found) {
+    private void note(LogId log, LogInspection.Segment segment, LogInspection.Check found) {
       found.damages().forEach(one -> addDamage(log, segment.baseOffset(), one));
       String place = log + " segment " + segment.baseOffset();
       if (found.tornBytes() > 0) {

@@ -62,7 +62,7 @@ final class SegmentTarget implements Target {
   static boolean inspect(Folder folder, LogId log) throws IOException {
     LogInspection inspection = new LogInspection(folder);
     boolean whole = inspection.faults(log).isEmpty();
-    for (LogInspection.SegmentFile segment : inspection.segments(log)) {
+    for (LogInspection.Segment segment : inspection.segments(log)) {
       whole &= inspection.check(log, segment).damages().isEmpty();
     }
     return whole;

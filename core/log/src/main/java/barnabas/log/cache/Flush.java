@@ -9,6 +9,7 @@ import barnabas.wire.Reader;
 import barnabas.world.DiskFile;
 import barnabas.world.FileSlice;
 import barnabas.world.Folder;
+import barnabas.world.Invariant;
 import barnabas.world.ResourceExhaustion;
 import barnabas.world.SharedSync;
 import java.io.IOException;
@@ -55,7 +56,7 @@ record Flush(
   ///   `beforeFile`
   /// @param entries the extents that are neither stored nor cached
   /// @param cached the last bytes, as far as they are in memory
-  /// @param indexed the end of the stored extents; 0 if there are none
+  /// @param indexed the end of the stored extents; negative if the segment has no index
   /// @param uncached whether the write bypasses the page cache
   record Sort(
       int position,
@@ -87,38 +88,93 @@ record Flush(
     }
   }
 
-  /// @param end the position that the flush has reached
+  /// @param end the position that the flush has reached, also after a `lack`
   /// @param nextFile the journal's file with the stored extent after that
-  /// @param lack the lack of space or descriptors that left the flush unwritten, if any
+  /// @param lack the lack of space or descriptors that has ended the flush early, if any
   record Result(
       Flush flush, int end, long nextFile, boolean hasMissedBytes, @Nullable IOException lack) {
-    boolean lacksSpace() {
-      return lack != null && !ResourceExhaustion.ofFiles(lack);
+    /// Whether the same flush should run again, with more disk space.
+    boolean isRepeatable() {
+      return lack != null && !ResourceExhaustion.ofFiles(lack) && end == flush.step.position();
     }
 
     /// Whether the file has got all bytes of the stored extents.
-    private boolean endsBacklog() {
+    boolean endsBacklog() {
       return lack == null
           && flush.step instanceof Sort sort
-          && sort.indexed > 0
+          && sort.indexed >= 0
           && end >= sort.indexed;
+    }
+
+    /// Bytes after the stored extents don't count while a start may still find the index.
+    private Result withIndexLeft(IOException cause) {
+      return flush.step instanceof Sort sort && endsBacklog()
+          ? new Result(
+              flush, Math.max(sort.position, sort.indexed), nextFile, hasMissedBytes, cause)
+          : this;
     }
   }
 
   /// Performs flushes, and syncs their files together. Runs in a disk task.
   static List<Result> performAll(Folder folder, List<Flush> flushes) throws IOException {
+    List<Result> results;
     try {
-      return performAll(
-          folder,
-          flushes,
-          folder.shareSyncs((int) flushes.stream().filter(Flush::sharesSyncs).count()));
+      int count = (int) flushes.stream().filter(Flush::sharesSyncs).count();
+      results = withSyncs(folder, count, syncs -> performAll(folder, flushes, syncs));
     } catch (IOException cause) {
-      // The shared sync needs a descriptor of its own, and immediate syncs don't.
+      if (!ResourceExhaustion.ofFiles(cause)) {
+        throw cause;
+      }
+      return flushes.stream().map(each -> each.unwritten(cause)).toList();
+    }
+    try {
+      deleteIndexes(folder, results.stream().filter(Result::endsBacklog).toList());
+      return results;
+    } catch (IOException cause) {
+      LogTasks.full(cause);
+      return results.stream().map(each -> each.withIndexLeft(cause)).toList();
+    }
+  }
+
+  private interface Synced<T> {
+    T run(SharedSync syncs) throws IOException;
+  }
+
+  /// The work is repeated if its shared sync fails. That needs a descriptor of its own, and may
+  /// report another program's write.
+  private static <T> T withSyncs(Folder folder, int count, Synced<T> work) throws IOException {
+    try {
+      return work.run(folder.shareSyncs(count));
+    } catch (IOException cause) {
       if (!(cause instanceof SharedSync.WriteLost) && !ResourceExhaustion.ofFiles(cause)) {
         throw cause;
       }
-      return performAll(folder, flushes, SharedSync.immediate(folder));
+      return work.run(SharedSync.immediate(folder));
     }
+  }
+
+  /// A start must not find an index whose file has gone on without it. The sorting can't be
+  /// repeated once this has begun.
+  private static void deleteIndexes(Folder folder, List<Result> sorted) throws IOException {
+    if (sorted.isEmpty()) {
+      return;
+    }
+    withSyncs(
+        folder,
+        sorted.size(),
+        syncs -> {
+          for (Result each : sorted) {
+            Invariant.check(
+                each.flush.syncs, "only a synced file can do without its index", each.flush.log);
+            LogTasks.deleteIfThere(folder, LogFiles.extents(each.flush.log, each.flush.base));
+          }
+          syncs.finish(foldersOf(sorted, _ -> true));
+          return sorted;
+        });
+  }
+
+  private Result unwritten(IOException lack) {
+    return new Result(this, step.position(), JournalFiles.NONE, false, lack);
   }
 
   private static List<Result> performAll(Folder folder, List<Flush> flushes, SharedSync syncs)
@@ -143,16 +199,7 @@ record Flush(
         foldersOf(
             results,
             each -> each.lack == null && each.flush.step instanceof Index index && index.isFirst));
-    // A start must not find an index whose file has gone on without it.
-    List<String> sorted = foldersOf(results, Result::endsBacklog);
-    for (Result each : results) {
-      if (each.endsBacklog()) {
-        LogTasks.deleteIfThere(folder, LogFiles.extents(each.flush.log, each.flush.base));
-      }
-    }
-    if (!sorted.isEmpty()) {
-      syncs.finish(sorted);
-    }
+
     return results;
   }
 
@@ -196,7 +243,7 @@ record Flush(
       if (!ResourceExhaustion.causedBy(cause)) {
         throw cause;
       }
-      return new Result(this, step.position(), JournalFiles.NONE, false, cause);
+      return unwritten(cause);
     } finally {
       if (lease == null && file != null) {
         file.close();
@@ -221,14 +268,14 @@ record Flush(
 
   private Result sort(Folder folder, DiskFile file, Sort sort) throws IOException {
 
-    // The whole task is repeated if its shared sync lacks a descriptor.
-    if (usesNames && file.size() > sort.position) {
+    // An earlier attempt may have failed after its write.
+    if (file.size() > sort.position) {
       file.resize(sort.position);
     }
     var out = new Output(file, sort);
     try {
       Result result = new Result(this, sort.end, JournalFiles.NONE, false, null);
-      if (sort.cached.position() > sort.position || sort.indexed > 0) {
+      if (sort.cached.position() > sort.position || sort.indexed > sort.position) {
         try (SegmentFile segment = SegmentFile.of(folder, log, base, file, sort.entries)) {
           int end = Math.clamp(segment.endBefore(sort.beforeFile), sort.end, sort.endMax);
           int uncachedEnd = end > sort.end ? end : sort.cached.position();

@@ -144,7 +144,7 @@ final class Flusher {
 
   private void performed(Flush.Result result) {
     Flush flush = result.flush();
-    if (result.lacksSpace() && !flush.isOptional() && !flush.tail().isClosed()) {
+    if (result.isRepeatable() && !flush.isOptional() && !flush.tail().isClosed()) {
       spendReserve(flush);
     } else {
       end(result);
@@ -154,7 +154,7 @@ final class Flusher {
   private void end(Flush.Result result) {
     SegmentTail tail = result.flush().tail();
     if (result.lack() instanceof IOException lack) {
-      tail.notFlushed(lack);
+      tail.notFlushed(result, lack);
       if (lacking.isEmpty()) {
         loop.after(RETRY_MS, this::retry);
       }
@@ -176,8 +176,9 @@ final class Flusher {
     reserve.spend(
         flush.step().size(),
         folder -> {
-          attempts.addAll(Flush.performAll(folder, List.of(flush)));
-          return !attempts.getLast().lacksSpace();
+          Flush.Result result = Flush.performAll(folder, List.of(flush)).getFirst();
+          attempts.add(result);
+          return !result.isRepeatable();
         },
         Outcome.of(_ -> end(attempts.getLast()), cause -> fail(List.of(flush), cause)));
   }

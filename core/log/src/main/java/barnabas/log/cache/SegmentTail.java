@@ -70,6 +70,9 @@ public final class SegmentTail {
   /// The journal's file with the first byte after `flushed`, if that is before [#extents].
   private long storedFile = JournalFiles.NONE;
 
+  /// Whether the segment may have an index, even one that a failed flush has left.
+  private boolean hasIndex;
+
   /// The positions up to which a flush or a sync was requested, and up to which it is urgent.
   private int flushWanted;
 
@@ -81,6 +84,9 @@ public final class SegmentTail {
   private int reclaimedEnd;
 
   private long reclaimedFile;
+
+  /// The journal wants these bytes synced, and later frames may wait for that.
+  private int replayedEnd;
 
   /// A reader wants the bytes before this position in the file.
   private int sortWanted;
@@ -110,6 +116,7 @@ public final class SegmentTail {
     this.syncedOffset = endOffset;
     this.flushedOffset = backlog == null ? endOffset : base;
     if (backlog != null) {
+      hasIndex = true;
       indexed = end;
       storedFile = backlog.firstFile();
       cache.dirtied(this, end - flushed);
@@ -268,10 +275,16 @@ public final class SegmentTail {
   public void reclaim(long replayedFile, long sortedFile, Runnable task) {
     int position = extents.endBefore(replayedFile, synced());
     syncWanted = Math.max(syncWanted, position);
+    replayedEnd = position;
     reclaimedEnd = Math.max(reclaimedEnd, extents.endBefore(sortedFile, fileSynced));
     reclaimedFile = sortedFile;
+    dropExtents(start());
     schedule();
-    await(() -> stalled || (synced() >= position && !isReclaimDue()), task);
+    // A truncation that has paused the flushes may itself wait for disk space.
+    await(
+        () ->
+            stalled || (paused && cache.lacksSpace()) || (synced() >= position && !isReclaimDue()),
+        task);
   }
 
   /// The journal's oldest file with bytes that are not synced in the segment's file.
@@ -328,9 +341,9 @@ public final class SegmentTail {
     return Math.max(flushed, indexed);
   }
 
-  /// The time since its last frame was written.
-  public long idleMs() {
-    return journaled < framesEnd ? 0 : (cache.loop().nanos() - grownNanos) / 1_000_000;
+  /// When its last frame was written.
+  public long writtenNanos() {
+    return journaled < framesEnd ? cache.loop().nanos() : grownNanos;
   }
 
   public int unsortedBytes() {
@@ -362,7 +375,7 @@ public final class SegmentTail {
 
   /// Whether all bytes are synced in the file, so that the journal is not needed for them.
   public boolean isSorted() {
-    return fileSynced == end;
+    return fileSynced == end && !hasIndex;
   }
 
   /// Pins the cached bytes from one position to a later one.
@@ -422,11 +435,14 @@ public final class SegmentTail {
     int wanted =
         Math.max(
             syncWanted > synced() ? syncWanted : 0, flushWanted > storedBytes() ? flushWanted : 0);
-    return wanted > 0 && (wanted <= Math.max(journaled, flushed) || sortsAll());
+    return replayedEnd > synced()
+        || (wanted > 0 && (wanted <= Math.max(journaled, flushed) || sortsAll()));
   }
 
   private boolean isReclaimDue() {
-    return fileSynced < reclaimedEnd || (fileSynced < extents.from() && storedFile < reclaimedFile);
+    return (hasIndex && indexed <= flushed)
+        || fileSynced < reclaimedEnd
+        || (fileSynced < extents.from() && storedFile < reclaimedFile);
   }
 
   /// Whether the next flush should write all bytes to the file, rather than store their extents.
@@ -438,9 +454,10 @@ public final class SegmentTail {
   /// Begins a flush; null if that must wait until the log's files are replaced.
   @Nullable Flush beginFlush() {
     Invariant.check(isDue(), "a flush must be due", this);
-    boolean usesNames = file == null || !sortsAll() || start() > flushed;
+    boolean usesNames = file == null || hasIndex || !sortsAll() || start() > flushed;
     if (usesNames && !owner.beginUseOfNames(this::resume)) {
       paused = true;
+      cache.loop().post(this::notifyWaiters);
       return null;
     }
     next = false;
@@ -448,6 +465,7 @@ public final class SegmentTail {
     boolean syncs = usesNames || syncWanted > synced() || isReclaimDue();
     boolean isOptional = !isStoreDue() && !isReclaimDue() && !sortsAll();
     flushing = new Flush(this, log, base, lease, nextStep(), usesNames, syncs, isOptional);
+    hasIndex |= flushing.step() instanceof Flush.Index index && index.size() > 0;
     return flushing;
   }
 
@@ -475,7 +493,7 @@ public final class SegmentTail {
         to == end ? endOffset : flushedOffset,
         entries(flushed, cachedFrom),
         pin(cachedFrom, to, true),
-        indexed > flushed ? indexed : 0,
+        hasIndex ? indexed : -1,
         isUncached && !owner.wantsPageCache(cachedFrom == flushed && to == end));
   }
 
@@ -487,13 +505,9 @@ public final class SegmentTail {
       return;
     }
     if (flush.step() instanceof Flush.Sort) {
-      Invariant.equal(flush.step().position(), flushed, "a flush must continue the file", this);
-      int size = result.end() - flushed;
-      flushed = result.end();
+      sorted(result);
+      hasIndex &= !result.endsBacklog();
       flushedOffset = flushed == end ? endOffset : flush.step().endOffset();
-      storedFile = result.nextFile() == JournalFiles.NONE ? storedFile : result.nextFile();
-      cache.cleaned(this, size, true);
-      holdUnflushed();
     } else {
       indexed = result.end();
     }
@@ -503,21 +517,37 @@ public final class SegmentTail {
     }
     Invariant.ordered(storedBytes(), end, "only appended bytes can be flushed", this);
     dropExtents(start());
-    if (result.hasMissedBytes()) {
-      owner.missedBytes(base);
-    }
     schedule();
     owner.flushed();
     notifyWaiters();
   }
 
+  private void sorted(Flush.Result result) {
+    Invariant.equal(
+        result.flush().step().position(), flushed, "a flush must continue the file", this);
+    int size = result.end() - flushed;
+    flushed = result.end();
+    storedFile = result.nextFile() == JournalFiles.NONE ? storedFile : result.nextFile();
+    cache.cleaned(this, size, true);
+    holdUnflushed();
+    if (result.hasMissedBytes()) {
+      owner.missedBytes(base);
+    }
+  }
+
   /// Ends a flush that has lacked disk space or file descriptors. [#resume] must follow.
-  void notFlushed(IOException lack) {
+  void notFlushed(Flush.Result result, IOException lack) {
     endFlush();
     paused = true;
     if (closed) {
       return;
-    } else if (ResourceExhaustion.ofFiles(lack)) {
+    }
+    if (result.end() > result.flush().step().position()) {
+      // Only the deletion of the index has failed.
+      sorted(result);
+      fileSynced = flushed;
+    }
+    if (ResourceExhaustion.ofFiles(lack)) {
       owner.lacksFiles(lack);
       return;
     }

@@ -2,6 +2,7 @@ package barnabas.log.directory;
 
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.file.Checkpoint;
+import barnabas.log.file.JournalFiles;
 import barnabas.log.file.Lanes;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
@@ -419,6 +420,7 @@ public final class LogDirectory {
           () ->
               unopened.sort(
                   log,
+                  JournalFiles.NONE,
                   isSorted -> {
                     if (isSorted) {
                       there.done(log);

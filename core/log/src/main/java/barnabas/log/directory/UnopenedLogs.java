@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// The recovered logs that no registry has taken yet. Owned by the directory's journal loop.
 ///
 /// A log may stay here for the whole run, as one that the metadata does not know. Its backlog would
-/// keep the journal from freeing any file, so it is sorted as a whole.
+/// keep the journal from freeing any file, so it is sorted here.
 final class UnopenedLogs implements Reclaim.User {
   /// A start opens its logs within this time, and their own loops then sort them in turn.
   private static final long OPENED_NANOS = 60_000_000_000L;
@@ -55,24 +55,29 @@ final class UnopenedLogs implements Reclaim.User {
     }
   }
 
-  /// Sorts a log if it is here.
+  /// Sorts a log's bytes in the journal's files before a number, if the log is here.
   ///
   /// @param sorted receives false if the disk is full
-  void sort(LogId log, Consumer<Boolean> sorted) {
+  void sort(LogId log, long journalFile, Consumer<Boolean> sorted) {
     if (sorting.get(log) instanceof List<Runnable> waiting) {
-      waiting.add(() -> sort(log, sorted));
-    } else if (logs.get(log) instanceof RecoveredLog found && !found.backlogs().isEmpty()) {
+      waiting.add(() -> sort(log, journalFile, sorted));
+    } else if (logs.get(log) instanceof RecoveredLog found
+        && found.backlogBefore(journalFile) instanceof Backlog first) {
       sorting.put(log, new ArrayList<>());
       Consumer<Boolean> ended =
           isSorted -> {
             List<Runnable> waiting = requireNonNull(sorting.remove(log));
-            sorted.accept(isSorted);
+            if (isSorted) {
+              sort(log, journalFile, sorted);
+            } else {
+              sorted.accept(false);
+            }
             waiting.forEach(Runnable::run);
           };
       disk.run(
           loop,
           log.lane(),
-          Disk.Priority.FLUSH.of(found::sort),
+          Disk.Priority.FLUSH.of(folder -> found.sort(folder, first, journalFile)),
           Outcome.of(
               after -> {
                 logs.put(log, after);
@@ -107,24 +112,27 @@ final class UnopenedLogs implements Reclaim.User {
         usage[0] =
             usage[0].plus(new Reclaim.Usage(each.firstFile(), JournalFiles.NONE, 0, 1, false));
       }
-      if (sorts
-          && log.backlogs().stream().anyMatch(each -> each.firstFile() < wanted.sortedFile())) {
+      if (sorts && log.backlogBefore(wanted.sortedFile()) != null) {
         due.add(log.log());
       }
     }
     sortInTurn(
         due.iterator(),
+        wanted.sortedFile(),
         isSorted ->
             done.accept(
                 usage[0].plus(
                     new Reclaim.Usage(JournalFiles.NONE, JournalFiles.NONE, 0, 0, !isSorted))));
   }
 
-  private void sortInTurn(Iterator<LogId> due, Consumer<Boolean> done) {
+  private void sortInTurn(Iterator<LogId> due, long journalFile, Consumer<Boolean> done) {
     if (due.hasNext()) {
       sort(
           due.next(),
-          isSorted -> loop.post(isSorted ? () -> sortInTurn(due, done) : () -> done.accept(false)));
+          journalFile,
+          isSorted ->
+              loop.post(
+                  isSorted ? () -> sortInTurn(due, journalFile, done) : () -> done.accept(false)));
     } else {
       done.accept(true);
     }

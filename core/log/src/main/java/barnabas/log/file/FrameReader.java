@@ -13,7 +13,8 @@ import java.util.zip.CRC32C;
 /// task.
 ///
 /// A file may be freed and used again at any time, once its frames are sorted. A frame's header
-/// names its log and its place, and has a checksum of its bytes, so no other bytes pass for it.
+/// names its log and its place, and has a checksum of its bytes, so no other bytes pass for it. The
+/// journal's direct writes drop the pages that they overlap from the page cache.
 final class FrameReader {
   private final Folder folder;
   private final LogId log;

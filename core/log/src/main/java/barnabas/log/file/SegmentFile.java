@@ -251,18 +251,21 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
     }
   }
 
-  /// Durably moves all extents to the file, and deletes the index.
-  public void sort() throws IOException {
+  /// Durably moves the stored extents in the journal's files before a number to the file.
+  public void sort(long journalFile) throws IOException {
+    int end = Math.min(size(), endBefore(journalFile));
     var piece = ByteBuffer.allocate(READ_BYTES);
     try {
-      for (int at = fileBytes; read(at, piece.clear()) > 0; at += piece.limit()) {
+      for (int at = fileBytes; at < end; at += piece.limit()) {
+        read(at, piece.clear().limit(Math.min(READ_BYTES, end - at)));
         file.write(at, piece.flip());
       }
     } catch (IOException cause) {
       file.resize(fileBytes);
       throw cause;
     }
-    deleteExtents();
+    file.sync();
+    fileBytes = Math.max(fileBytes, end);
   }
 
   /// Durably deletes the index of a segment whose file has all its bytes.

@@ -194,6 +194,10 @@ final class FileChain {
         (JournalFiles.position(position) == 0 ? 0 : longExcessBytes) + (isLong ? bytes : -bytes);
     FileSlice place = requireNonNull(file.open).slice(JournalFiles.position(position), bytes);
     position += bytes;
+    if (space() == 0) {
+      // The position may be the next file's first address now.
+      retire();
+    }
 
     prepare();
     return place;

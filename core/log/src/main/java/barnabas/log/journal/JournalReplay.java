@@ -235,7 +235,7 @@ public final class JournalReplay {
   }
 
   /// Starts a new run after the replayed data, which is then never replayed again. Call it once all
-  /// of that data is synced in the segments.
+  /// of that data is synced in the segments or has stored extents.
   ///
   /// @param runId a random number
   /// @param groupMin the highest journal floor of the logs. A damaged journal may have lost the

@@ -148,8 +148,8 @@ final class Sorter {
     deletedMs = Math.max(deletedMs, writtenMs);
   }
 
-  /// The time of deleted records may be wrong, since it can come from their producers. So it only
-  /// spares a busy journal's newer files, until an erasure finds the journal with time to spare.
+  /// The time of deleted records is wrong if the clock was set back. So it only spares a busy
+  /// journal's newer files, until an erasure finds the journal with time to spare.
   private void erase() {
     if (!owner.hasFailed()) {
       boolean isBusy = owner.isBusy();

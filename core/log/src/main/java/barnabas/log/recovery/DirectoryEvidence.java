@@ -114,8 +114,8 @@ final class DirectoryEvidence {
             && frame.position() + frame.length() > log.point.position());
   }
 
-  /// Notes how the journal was stopped, and its damage. After a clean stop the segments have all
-  /// records, so damage in the journal loses no record.
+  /// Notes how the journal was stopped, and its damage. After a clean stop the segments and their
+  /// extents have all records, so damage in the journal loses no record.
   void journalEnded(JournalReplay journal) {
     for (JournalDamage damage : journal.damages()) {
       logger.error("the journal is damaged: {}", damage.message());

@@ -15,6 +15,7 @@ import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.PurgedFile;
 import barnabas.log.file.SegmentEpochs;
+import barnabas.log.file.SegmentFile;
 import barnabas.log.file.SegmentScan;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.journal.JournalReplay;
@@ -65,7 +66,7 @@ public final class LogInspection {
   }
 
   /// A log's segments, the oldest first.
-  public List<SegmentFile> segments(LogId log) throws IOException {
+  public List<Segment> segments(LogId log) throws IOException {
     var bases = new TreeSet<Long>();
     for (String name : folder.list(log.folderName())) {
       long base = LogFiles.segmentBase(name);
@@ -73,17 +74,17 @@ public final class LogInspection {
         bases.add(base);
       }
     }
-    var segments = new ArrayList<SegmentFile>();
+    var segments = new ArrayList<Segment>();
     for (long base : bases) {
-      long bytes = barnabas.log.file.SegmentFile.sizeOf(folder, log, base);
-      segments.add(new SegmentFile(base, bytes, next(bases, base)));
+      long bytes = SegmentFile.sizeOf(folder, log, base);
+      segments.add(new Segment(base, bytes, next(bases, base)));
     }
     return segments;
   }
 
   private static long next(TreeSet<Long> bases, long base) {
     Long next = bases.higher(base);
-    return next == null ? SegmentFile.OPEN_END : next;
+    return next == null ? Segment.OPEN_END : next;
   }
 
   /// The first offset of a log that may be read.
@@ -198,7 +199,7 @@ public final class LogInspection {
   }
 
   /// The closed blocks of a segment, as its block file has them.
-  public List<Block> blocks(LogId log, SegmentFile segment) throws IOException {
+  public List<Block> blocks(LogId log, Segment segment) throws IOException {
     BlockTable table = BlockFile.read(folder, log, segment.baseOffset(), segment.bytes());
     var blocks = new ArrayList<Block>();
     for (int i = 0; i < table.count(); i++) {
@@ -215,17 +216,17 @@ public final class LogInspection {
   }
 
   /// Scans a segment from its start, continuing past corrupt ranges.
-  public void walk(LogId log, SegmentFile segment, Visitor visitor) throws IOException {
+  public void walk(LogId log, Segment segment, Visitor visitor) throws IOException {
     var blocks = new BlockBuilder(log, segment.baseOffset(), new BlockTable());
     scan(log, segment, blocks, visitor);
   }
 
   /// Reads a segment and checks every batch, and every block against its checksum.
-  public Check check(LogId log, SegmentFile segment) throws IOException {
+  public Check check(LogId log, Segment segment) throws IOException {
     BlockTable table = BlockFile.read(folder, log, segment.baseOffset(), segment.bytes());
     var damages = new ArrayList<Damage>();
     long batches = 0;
-    try (var file = barnabas.log.file.SegmentFile.open(folder, log, segment.baseOffset())) {
+    try (var file = SegmentFile.open(folder, log, segment.baseOffset())) {
       var blocks = new BlockCheck(file, log, segment.baseOffset(), epochs(log).history());
       for (BlockCheck.Found found : blocks.all(BlockCheck.Block.from(table, 0, table.count()))) {
         damages.addAll(found.damages());
@@ -241,10 +242,10 @@ public final class LogInspection {
   }
 
   /// Walks on after the blocks that are known; the offset after the last batch.
-  private long scan(LogId log, SegmentFile segment, BlockBuilder blocks, Visitor visitor)
+  private long scan(LogId log, Segment segment, BlockBuilder blocks, Visitor visitor)
       throws IOException {
     int size = (int) Math.min(segment.bytes(), Integer.MAX_VALUE);
-    try (var file = barnabas.log.file.SegmentFile.open(folder, log, segment.baseOffset())) {
+    try (var file = SegmentFile.open(folder, log, segment.baseOffset())) {
       var scan = new SegmentScan(file, segment.baseOffset(), size, blocks, epochs(log));
       scan.run(
           segment.nextBase(),
@@ -282,7 +283,7 @@ public final class LogInspection {
   /// A segment file.
   ///
   /// @param nextBase where the next segment begins, [#OPEN_END] for the last one
-  public record SegmentFile(long baseOffset, long bytes, long nextBase) {
+  public record Segment(long baseOffset, long bytes, long nextBase) {
 
     /// The end of the active segment, which has no successor.
     static final long OPEN_END = Long.MAX_VALUE;

@@ -12,7 +12,9 @@ import barnabas.log.producer.ProducerStates;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The state of a log as recovered from its files, at startup or after a truncation. Passed from
 /// the disk task to the owning loop.
@@ -47,18 +49,36 @@ public record RecoveredLog(
         log);
   }
 
-  /// Sorts all its segments. Runs in a disk task.
-  public RecoveredLog sort(Folder folder) throws IOException {
-    for (Backlog each : backlogs) {
-      try (SegmentFile file = SegmentFile.open(folder, log, each.segmentBase())) {
-        file.sort();
+  /// Its first backlog with bytes in the journal's files before a number; null if there is none.
+  public @Nullable Backlog backlogBefore(long journalFile) {
+    return backlogs.stream()
+        .filter(each -> each.firstFile() < journalFile)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Sorts those bytes of a backlog or, if its file has all bytes, deletes the index. After a
+  /// failure this object still describes the files. Runs in a disk task.
+  public RecoveredLog sort(Folder folder, Backlog backlog, long journalFile) throws IOException {
+    List<Backlog> left = new ArrayList<>(backlogs);
+    try (SegmentFile file = SegmentFile.open(folder, log, backlog.segmentBase())) {
+      if (backlog.position() < file.size()) {
+        file.sort(journalFile);
+        left.set(
+            left.indexOf(backlog),
+            file.backlog() instanceof Backlog rest
+                ? rest
+                : new Backlog(backlog.segmentBase(), file.fileBytes(), backlog.firstFile()));
+      } else {
+        file.deleteExtents();
+        left.remove(backlog);
       }
     }
     return new RecoveredLog(
         log,
         facts,
         segments,
-        List.of(),
+        List.copyOf(left),
         endOffset,
         checkpoint,
         epochs,

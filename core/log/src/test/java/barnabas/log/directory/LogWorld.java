@@ -9,6 +9,7 @@ import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
 import barnabas.log.cache.CacheSettings;
 import barnabas.log.compaction.CompactorSettings;
+import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.SegmentFile;
 import barnabas.log.journal.JournalSettings;
@@ -193,7 +194,8 @@ public final class LogWorld {
     onDisk(
         folder -> {
           try (SegmentFile file = SegmentFile.open(folder, id, base)) {
-            file.sort();
+            file.sort(JournalFiles.NONE);
+            file.deleteExtents();
             return file;
           }
         });

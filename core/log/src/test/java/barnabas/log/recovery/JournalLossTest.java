@@ -3,6 +3,7 @@ package barnabas.log.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.directory.LogWorld;
+import barnabas.log.journal.JournalDamage;
 import barnabas.log.journal.JournalFrame;
 import barnabas.log.journal.JournalRig;
 import barnabas.sim.ports.SimTuning;
@@ -32,7 +33,10 @@ final class JournalLossTest {
     assertThat(rig.start()).isTrue();
 
     assertThat(rig.replayed).hasSize(3);
-    assertThat(rig.damages.getFirst().message()).contains("lacks synced groups");
+    assertThat(rig.damages)
+        .extracting(JournalDamage::message)
+        .anyMatch(each -> each.contains("has lost its last"))
+        .anyMatch(each -> each.contains("lacks synced groups"));
   }
 
   @Test

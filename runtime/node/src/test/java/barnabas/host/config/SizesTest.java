@@ -117,7 +117,10 @@ class SizesTest {
   void aNewJournalIsNoLargerThanItsLimit() throws StartRefused {
     Sizes sizes = sizes(SMALL, Map.of("log.journal.bytes", "1048576"));
 
-    assertThat(sizes.newJournalBytes()).isEqualTo(sizes.journalBytes()).isEqualTo(4 << 20);
+    assertThat(sizes.journalBytes()).isEqualTo(4 << 20);
+    assertThat(2L * sizes.newJournalBytes())
+        .as("a file and its spare")
+        .isEqualTo(sizes.journalBytes());
   }
 
   @Test

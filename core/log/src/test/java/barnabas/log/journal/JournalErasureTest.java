@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class JournalEraserTest {
+final class JournalErasureTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 10);
   private static final long DELAY_MS = 200;
 
