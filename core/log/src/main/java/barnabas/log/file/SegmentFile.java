@@ -10,7 +10,6 @@ import barnabas.world.ReadableFile;
 import barnabas.world.SharedSync;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -126,7 +125,11 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
           ? new Folder.Times(
               own.madeMs(), Math.max(own.changedMs(), folder.times(index).changedMs()))
           : own;
-    } catch (NoSuchFileException sorted) {
+    } catch (IOException cause) {
+      if (folder.exists(index)) {
+        throw cause;
+      }
+      // The segment was sorted meanwhile.
       return folder.times(path());
     }
   }

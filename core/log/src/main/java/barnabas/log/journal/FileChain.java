@@ -72,6 +72,9 @@ final class FileChain {
 
     void fileAdded();
 
+    /// A file could not be created, and that is tried again.
+    void lacksFile();
+
     void failed(IOException cause);
   }
 
@@ -386,6 +389,7 @@ final class FileChain {
             preparing = null;
             prepare();
           });
+      owner.lacksFile();
     }
   }
 

@@ -32,6 +32,9 @@ public final class Journal {
   /// One more write in flight costs two thread wake-ups, which pays for each so much latency.
   private static final long OVERLAP_NANOS = 125_000;
 
+  /// A stop gives up after so many attempts to get a file for the last frames.
+  private static final int STOP_ATTEMPTS_MAX = 4;
+
   private final Disk disk;
   private final Loop loop;
   private final JournalSettings settings;
@@ -51,6 +54,7 @@ public final class Journal {
   private @Nullable Stopping stopping;
   private @Nullable IOException failure;
   private boolean writeDue;
+  private int stopAttempts;
 
   /// The file that was open at the last reclaim that a write has begun.
   private long reclaimedFile;
@@ -323,6 +327,13 @@ public final class Journal {
     @Override
     public void fileAdded() {
       write();
+    }
+
+    @Override
+    public void lacksFile() {
+      if (stopping != null && isWaiting() && ++stopAttempts >= STOP_ATTEMPTS_MAX) {
+        stopped(false);
+      }
     }
 
     @Override
