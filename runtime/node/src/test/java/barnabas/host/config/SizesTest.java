@@ -114,10 +114,10 @@ class SizesTest {
   }
 
   @Test
-  void aNewJournalIsNoLargerThanItsLimit() throws StartRefused {
+  void twoFilesOfANewJournalFitIntoItsLimit() throws StartRefused {
     Sizes sizes = sizes(SMALL, Map.of("log.journal.bytes", "1048576"));
 
-    assertThat(sizes.newJournalBytes()).isEqualTo(sizes.journalBytes()).isEqualTo(4 << 20);
+    assertThat(2L * sizes.newJournalBytes()).isEqualTo(sizes.journalBytes()).isEqualTo(4 << 20);
   }
 
   @Test
