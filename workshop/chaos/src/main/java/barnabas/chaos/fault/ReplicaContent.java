@@ -44,7 +44,7 @@ final class ReplicaContent {
     try (Stream<Path> files = Files.list(folder)) {
       for (Path segment :
           files.filter(file -> FileCorrupter.segmentBase(file) >= 0).sorted().toList()) {
-        RecordBatches.in(ByteBuffer.wrap(Files.readAllBytes(segment))).forEach(content::add);
+        RecordBatches.in(SegmentBytes.read(segment)).forEach(content::add);
       }
     }
     content.require(
