@@ -1,5 +1,6 @@
 package barnabas.releases;
 
+import barnabas.harness.CloudVolume;
 import barnabas.harness.Folders;
 import barnabas.harness.Node;
 import barnabas.harness.Wait;
@@ -53,7 +54,8 @@ final class FolderMaker {
       maker.make(version + "-unloaded", List.of("data-0", "data-1"), true, UNLOADING);
       maker.makeCluster(version);
       maker.makeQueues(version);
-      maker.makeFullJournal(version);
+      maker.makeBacklog(version + "-stopped", false);
+      maker.makeBacklog(version + "-killed", true);
     } finally {
       // The other nodes of one that did not start.
       ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly);
@@ -134,19 +136,21 @@ final class FolderMaker {
     store(folder, archive);
   }
 
-  private void makeFullJournal(String version)
+  private void makeBacklog(String name, boolean killed)
       throws IOException, InterruptedException, ExecutionException {
-    Path archive = Today.JOURNALS.resolve(version + ".zip");
+    Path archive = Today.BACKLOGS.resolve(name + ".zip");
     if (isStored(archive)) {
       return;
     }
-    Path folder = scratch.resolve("journal");
+    Path folder = scratch.resolve("backlog");
     Path directory = folder.resolve("data");
-    try (var node = release.start(List.of(directory), StoredJournalWorkload.SMALLEST_RING)) {
-      StoredJournalWorkload.play(node, directory);
+    try (var _ = CloudVolume.mount(StoredJournalWorkload.VOLUME, folder)) {
+      try (var node = release.start(List.of(directory))) {
+        StoredJournalWorkload.play(node, directory, killed);
+      }
+      Files.createDirectories(Today.BACKLOGS);
+      store(folder, archive);
     }
-    Files.createDirectories(Today.JOURNALS);
-    store(folder, archive);
   }
 
   private static void kill(List<Node> nodes) {

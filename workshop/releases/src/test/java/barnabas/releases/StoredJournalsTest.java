@@ -23,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Opens the folders of nodes that [StoredJournalWorkload] has killed with a full journal.
+/// Opens the folders of nodes that [StoredJournalWorkload] has left with records only in the
+/// journal.
 ///
 /// The test reads the ring as `docs/format/journal.md` describes it, without the broker's classes,
 /// so that it stays valid when the broker writes another journal.
@@ -35,19 +36,23 @@ class StoredJournalsTest {
 
   @TempDir Path folder;
 
-  static String[] stored() {
-    return Today.JOURNALS.toFile().list();
+  static Stream<Path> rings() throws IOException {
+    return Files.list(Today.JOURNALS);
+  }
+
+  static Stream<Path> backlogs() throws IOException {
+    return Files.list(Today.BACKLOGS);
   }
 
   @ParameterizedTest
-  @MethodSource("stored")
-  void theStoredRingIsFullHasWrappedAndHasTheOnlyCopyOfRecords(String archive) throws IOException {
+  @MethodSource("rings")
+  void theStoredRingIsFullHasWrappedAndHasTheOnlyCopyOfRecords(Path archive) throws IOException {
     int acknowledged = unpack(archive);
     var ring = ByteBuffer.wrap(Files.readAllBytes(folder.resolve("data").resolve(RING)));
     long capacity = ring.getLong(32);
     long start = ring.getLong(56) - ring.getLong(40);
     long end = endPosition(ring) - ring.getLong(40);
-    Set<String> inOtherFiles = labelsOutsideTheRing();
+    Set<String> inOtherFiles = labelsOutsideTheJournal();
 
     long bytesOnlyInRing =
         IntStream.range(0, acknowledged)
@@ -65,9 +70,22 @@ class StoredJournalsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("stored")
+  @MethodSource("backlogs")
+  void theStoredBacklogHasExtentsAndTheOnlyCopyOfRecords(Path archive) throws IOException {
+    int acknowledged = unpack(archive);
+    var header = ByteBuffer.wrap(Files.readAllBytes(folder.resolve("data").resolve(RING)));
+    boolean isStopped = archive.toString().endsWith("-stopped.zip");
+
+    assertThat(header.getInt(12) & 1).as("the flag of a clean stop").isEqualTo(isStopped ? 1 : 0);
+    assertThat(folder).isDirectoryRecursivelyContaining("glob:**.extents");
+    assertThat(folder.resolve("data/journal")).isNotEmptyDirectory();
+    assertThat(labelsOutsideTheJournal().size()).isLessThan(acknowledged * 3 / 4);
+  }
+
+  @ParameterizedTest
+  @MethodSource({"rings", "backlogs"})
   @Timeout(120)
-  void everyAcknowledgedRecordIsReadAtEveryStart(String archive) throws Exception {
+  void everyAcknowledgedRecordIsReadAtEveryStart(Path archive) throws Exception {
     int acknowledged = unpack(archive);
     List<String> failures = new CopyOnWriteArrayList<>();
 
@@ -91,8 +109,8 @@ class StoredJournalsTest {
   }
 
   /// Returns the number of acknowledged records.
-  private int unpack(String archive) throws IOException {
-    Folders.unpack(Today.JOURNALS.resolve(archive), folder);
+  private int unpack(Path archive) throws IOException {
+    Folders.unpack(archive, folder);
     return Integer.parseInt(
         Files.readString(folder.resolve(StoredJournalWorkload.ACKNOWLEDGED)).strip());
   }
@@ -106,11 +124,11 @@ class StoredJournalsTest {
         .orElseThrow();
   }
 
-  private Set<String> labelsOutsideTheRing() throws IOException {
+  private Set<String> labelsOutsideTheJournal() throws IOException {
     Set<String> labels = new HashSet<>();
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        if (!file.endsWith(RING)) {
+        if (!file.endsWith(RING) && !file.getParent().endsWith("data/journal")) {
           StoredJournalWorkload.LABEL
               .matcher(Files.readString(file, ISO_8859_1))
               .results()

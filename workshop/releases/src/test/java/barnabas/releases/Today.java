@@ -28,8 +28,11 @@ final class Today {
   /// The stored folders of clusters with a queue, a streams group and a delegation token.
   static final Path QUEUES = RESOURCES.resolve("queues");
 
-  /// The stored folders of nodes that were killed with a full journal.
+  /// The stored folders of nodes that were killed with a full ring as their journal.
   static final Path JOURNALS = RESOURCES.resolve("journals");
+
+  /// The stored folders of nodes that were stopped or killed with records that are not sorted.
+  static final Path BACKLOGS = RESOURCES.resolve("backlogs");
 
   /// Nothing is deleted for its age, whatever the day is, and ACLs can be listed.
   static final String[] SETTINGS = {
