@@ -66,7 +66,8 @@ class DiskSceneTest {
   @Test
   void aSyncThatFailedOnceIsNotTriedAgainAndBelieved() {
     int failures = 0;
-    for (String file : new String[] {"journal.ring", "journal/.*", ".*\\.log", "metadata/.*", "checkpoint.*"}) {
+    for (String file :
+        new String[] {"journal.ring", "journal/.*", ".*\\.log", "metadata/.*", "checkpoint.*"}) {
       Scene scene = Scene.begin();
       scene.writeBatches(6);
       int[] behind = {0};

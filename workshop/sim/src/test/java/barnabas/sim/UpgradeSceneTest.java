@@ -43,8 +43,7 @@ class UpgradeSceneTest {
   private static final Set<Kind> LOOKS = EnumSet.of(Kind.OPEN, Kind.READ, Kind.LIST);
 
   /// The files whose versions are raised, or that others rest on.
-  private static final String RAISED =
-      "journal.*|clean-shutdown.*|checkpoint.*|metadata.*|barn.*";
+  private static final String RAISED = "journal.*|clean-shutdown.*|checkpoint.*|metadata.*|barn.*";
 
   private static final Scenario.Broker SHAPE =
       new Scenario.Broker(

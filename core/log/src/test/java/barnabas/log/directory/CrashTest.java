@@ -43,6 +43,11 @@ final class CrashTest {
   }
 
   @Test
+  void aStopEndsAlthoughItsLastFramesFindNoDiskSpace() {
+    assertThat(run(88, Kind.FAILURES, CrashTrace.UNTOLD)).isPositive();
+  }
+
+  @Test
   void damageAtRestIsReportedOrWithoutEffect() {
     assertThat(runSeeds(Kind.DAMAGE, FEW_SEEDS)).isPositive();
   }

@@ -24,8 +24,8 @@ final class SaturatedVolumeTest {
   @Test
   void eachByteIsWrittenOnce() {
     w.finalized = true;
-w.cache = w.cache.withBytesMax(4 << 20);
-createLogs(100);
+    w.cache = w.cache.withBytesMax(4 << 20);
+    createLogs(100);
     for (int i = 0; i < 20; i++) {
       appendToAll(BATCH_BYTES);
     }
