@@ -70,7 +70,7 @@ record UsedDisks(
                   "log.unload.idle.ms",
                   unloading ? "20000" : "3600000"));
       nodes.quorum = new QuorumSettings(4 << 20, 40, 8 << 20, 16 << 20);
-      nodes.journal = new JournalSettings(1 << 20, 1 << 20, 64 << 10, 32 << 10);
+      nodes.journal = new JournalSettings(1 << 20, 1 << 20, 64 << 10, 32 << 10).withBusyShare(0);
       for (int id = 1; id <= count; id++) {
         nodes.directories(id, directories.toArray(String[]::new));
       }
@@ -166,9 +166,12 @@ record UsedDisks(
     private UsedDisks end() {
       copyDisk();
       create("late", 1);
+      // Each roll stores the extents of a segment.
+      create("unsorted", 1, "segment.ms", "1000");
       transact(2);
       for (int i = 0; i < 3; i++) {
         produce("large", 0, null, LARGE_BYTES);
+        IntStream.range(0, 3).forEach(_ -> produce("unsorted", 0, null, LARGE_BYTES / 4));
         List.of("idle", "small", "late").forEach(topic -> produce(topic, 0, null, 20));
         world.runFor(1_000);
         if (i == 0) {
