@@ -91,7 +91,7 @@ class DiskSceneTest {
       failures++;
       scene.end();
     }
-    assertThat(failures).isEqualTo(4);
+    assertThat(failures).isEqualTo(5);
   }
 
   @Test

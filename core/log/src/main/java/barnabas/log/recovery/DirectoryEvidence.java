@@ -97,6 +97,10 @@ final class DirectoryEvidence {
     }
     LoadedLog log = logs.get(frame.log());
     if (log == null) {
+      if (!summaries.has(frame.log()) && frame.endsAppend()) {
+        // No checkpoint may know the log yet.
+        lostEnds.addFolder(frame.log(), frame.endOffset());
+      }
       summaries.replay(frame, payload);
       return false;
     }

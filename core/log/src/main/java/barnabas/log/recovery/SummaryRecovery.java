@@ -112,6 +112,11 @@ final class SummaryRecovery {
     return true;
   }
 
+  /// Whether a log has a slot.
+  boolean has(LogId log) {
+    return numbers.containsKey(log);
+  }
+
   /// The slots by their number; null where one is free.
   List<@Nullable Slot> slots() {
     return slots;
