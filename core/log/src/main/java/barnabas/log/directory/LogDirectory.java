@@ -2,12 +2,9 @@ package barnabas.log.directory;
 
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.file.Checkpoint;
-import barnabas.log.file.JournalFiles;
 import barnabas.log.file.Lanes;
-import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogSummary;
-import barnabas.log.file.LogTasks;
 import barnabas.log.journal.Journal;
 import barnabas.log.recovery.DirectoryRecovery;
 import barnabas.log.recovery.RecoveredLog;
@@ -293,7 +290,6 @@ public final class LogDirectory {
         loop,
         Lanes.DIRECTORY,
         folder -> {
-          LogTasks.deleteIfThere(folder, LogFiles.RESERVE);
           Checkpoint.markClean(folder);
           return this;
         },
@@ -416,18 +412,7 @@ public final class LogDirectory {
     @Override
     public void sort(LogId log, Loop owner, Outcome<LogId> outcome) {
       Outcome<LogId> there = on(owner, outcome);
-      loop.post(
-          () ->
-              unopened.sort(
-                  log,
-                  JournalFiles.NONE,
-                  isSorted -> {
-                    if (isSorted) {
-                      there.done(log);
-                    } else {
-                      there.failed(new ResourceExhaustion.DiskFull(log.folderName()));
-                    }
-                  }));
+      loop.post(() -> unopened.sort(log, there));
     }
 
     @Override

@@ -55,10 +55,24 @@ final class UnopenedLogs implements Reclaim.User {
     }
   }
 
+  /// Sorts a whole log, if it is here.
+  void sort(LogId log, Outcome<LogId> outcome) {
+    sort(
+        log,
+        JournalFiles.NONE,
+        isSorted -> {
+          if (isSorted) {
+            outcome.done(log);
+          } else {
+            outcome.failed(new ResourceExhaustion.DiskFull(log.folderName()));
+          }
+        });
+  }
+
   /// Sorts a log's bytes in the journal's files before a number, if the log is here.
   ///
   /// @param sorted receives false if the disk is full
-  void sort(LogId log, long journalFile, Consumer<Boolean> sorted) {
+  private void sort(LogId log, long journalFile, Consumer<Boolean> sorted) {
     if (sorting.get(log) instanceof List<Runnable> waiting) {
       waiting.add(() -> sort(log, journalFile, sorted));
     } else if (logs.get(log) instanceof RecoveredLog found

@@ -3,7 +3,6 @@ package barnabas.host.disk;
 import barnabas.sockets.HostLoop;
 import barnabas.sockets.SendableFile;
 import barnabas.world.DeviceModel.Kind;
-import barnabas.world.Disk;
 import barnabas.world.FileSlice;
 import barnabas.world.LeasedFile;
 import barnabas.world.Loop;
@@ -193,29 +192,12 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
     for (ScatteredReads.Range each : disk.scatteredReads.plan(path, pieces, cold)) {
       readInIfCold(new Range(each.position(), each.size()));
     }
-    // The device works on several small reads at a time, which a plain read would not let it do.
-    int atOnce =
-        Math.min(
-            disk.budget.pieceBytes(Disk.Priority.BACKGROUND) / IoBudget.OPERATION_BYTES,
-            cold.size());
-    for (int from = 0; from < cold.size(); from += atOnce) {
-      List<Piece> some = cold.subList(from, Math.min(cold.size(), from + atOnce));
-      disk.budget.spend(
-          Kind.READ,
-          some.stream().mapToLong(each -> each.target().remaining()).sum(),
-          () -> {
-            some.forEach(
-                each ->
-                    disk.optimizations.prefetch(
-                        name(), each.position(), each.target().remaining()));
-            return readAll(some);
-          });
-    }
+    ScatteredReads.readTogether(disk, this, cold);
     readAll(pieces);
   }
 
   /// Completes the pieces, as far as the file has their bytes.
-  private boolean readAll(List<Piece> pieces) throws IOException {
+  boolean readAll(List<Piece> pieces) throws IOException {
     for (Piece each : pieces) {
       ByteBuffer target = each.target();
       while (target.hasRemaining()

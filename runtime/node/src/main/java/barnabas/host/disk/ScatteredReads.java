@@ -1,6 +1,9 @@
 package barnabas.host.disk;
 
+import barnabas.world.DeviceModel.Kind;
+import barnabas.world.Disk;
 import barnabas.world.DiskFile;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -60,6 +63,25 @@ final class ScatteredReads {
           new Range((long) from * CHUNK_BYTES, (due.nextClearBit(from) - from) * CHUNK_BYTES));
     }
     return ranges;
+  }
+
+  /// Lets the device work on several small reads at a time, which plain reads would not.
+  static void readTogether(HostDisk disk, HostFile file, List<DiskFile.Piece> cold)
+      throws IOException {
+    int atOnce = disk.budget.pieceBytes(Disk.Priority.BACKGROUND) / IoBudget.OPERATION_BYTES;
+    for (int from = 0; from < cold.size(); from += atOnce) {
+      List<DiskFile.Piece> some = cold.subList(from, Math.min(cold.size(), from + atOnce));
+      disk.budget.spend(
+          Kind.READ,
+          some.stream().mapToLong(each -> each.target().remaining()).sum(),
+          () -> {
+            some.forEach(
+                each ->
+                    disk.optimizations.prefetch(
+                        file.name(), each.position(), each.target().remaining()));
+            return file.readAll(some);
+          });
+    }
   }
 
   private static int firstChunk(DiskFile.Piece piece) {
