@@ -41,7 +41,7 @@ public final class WriteCache {
   private final Loop loop;
   private final CacheSettings settings;
   private final PagePool pool;
-  private final Disk disk;
+
   private final SpaceReserve reserve;
   private final Flusher flusher;
   private final Meter.Counter waits;
@@ -90,7 +90,7 @@ public final class WriteCache {
     this.pool = new PagePool(loop, disk, settings);
     this.chain = new PageChain(pool, settings.pageBytes());
     this.unpinnedNanos = loop.nanos();
-    this.disk = disk;
+
     this.failed = failed;
     this.waits = meter.counter("log_cache_waits", "directory", disk.path());
     this.flushedBytes = meter.counter("log_cache_flushed_bytes", "directory", disk.path());

@@ -110,7 +110,7 @@ final class CrashTest {
   @ParameterizedTest
   @CsvSource({
     "file.SegmentFile, distrustSorted",
-    "cache.Flush$Result, endsBacklog",
+    "cache.Flush, deleteIndexes",
     "file.SegmentFile, syncExtents"
   })
   void aMissingSafeguardOnAVolumeIsNoticed(String type, String method) throws Exception {
