@@ -12,7 +12,7 @@ interface GroupSource extends ReadableFile, AutoCloseable {
   /// The first position of the next file after the one with a position; -1 if there is none.
   long nextFile(long position);
 
-  /// A position in words.
+  /// The file and byte of a position, for a message.
   String place(long position);
 
   /// The bytes after a frame's header, without padding.

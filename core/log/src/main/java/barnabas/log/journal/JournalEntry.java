@@ -46,7 +46,7 @@ public interface JournalEntry {
     /// before this call returns.
     void reclaim(Reclaim wanted, Runnable done);
 
-    /// What it needs of the journal, also for entries that are not durable yet.
+    /// The journal's files that it needs, also for entries that are not durable yet.
     Reclaim.Usage usage();
   }
 }

@@ -4,7 +4,7 @@ import barnabas.log.file.JournalFiles;
 import barnabas.world.Loop;
 import java.util.function.Consumer;
 
-/// What the journal asks of those who have bytes in its files. Any answer is safe: the journal
+/// The journal's request to the logs that have bytes in its files. Any answer is safe: the journal
 /// frees only what their [Usage] no longer names.
 ///
 /// @param replayedFile a start should no longer have to replay the files before this number
@@ -22,7 +22,7 @@ public record Reclaim(long replayedFile, long sortedFile, boolean movesStart, bo
     void reclaim(Reclaim wanted, Consumer<Usage> done);
   }
 
-  /// What some logs need of the journal. A file's number is [JournalFiles#NONE] if they need none.
+  /// The files that some logs need. A file's number is [JournalFiles#NONE] if they need none.
   ///
   /// @param oldestFile the first file with bytes that are not sorted
   /// @param replayedFile the first file with bytes that a start finds only by a replay

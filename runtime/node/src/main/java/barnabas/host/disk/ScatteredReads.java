@@ -93,7 +93,7 @@ final class ScatteredReads {
     final BitSet wanted = new BitSet();
     final BitSet loaded = new BitSet();
 
-    /// What the wanted pieces would cost if each were read alone.
+    /// The cost of the wanted pieces if each were read alone.
     long costBytes;
 
     long usedNanos;
