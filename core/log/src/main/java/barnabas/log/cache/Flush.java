@@ -120,7 +120,7 @@ record Flush(
     List<Result> results;
     try {
       int count = (int) flushes.stream().filter(Flush::sharesSyncs).count();
-      results = withSyncs(folder, count, syncs -> performAll(folder, flushes, syncs));
+      results = withSyncs(folder, count, syncs -> performOrUndo(folder, flushes, syncs));
     } catch (IOException cause) {
       if (!ResourceExhaustion.ofFiles(cause)) {
         throw cause;
@@ -175,6 +175,28 @@ record Flush(
 
   private Result unwritten(IOException lack) {
     return new Result(this, step.position(), JournalFiles.NONE, false, lack);
+  }
+
+  private static List<Result> performOrUndo(Folder folder, List<Flush> flushes, SharedSync syncs)
+      throws IOException {
+    try {
+      return performAll(folder, flushes, syncs);
+    } catch (IOException cause) {
+      for (Flush each : flushes) {
+        if (each.lease != null
+            && (cause instanceof SharedSync.WriteLost || ResourceExhaustion.ofFiles(cause))) {
+          each.undo(each.lease.file());
+        }
+      }
+      throw cause;
+    }
+  }
+
+  /// A start would trust bytes that are not synced, and a direct write must not overlap them.
+  private void undo(DiskFile file) throws IOException {
+    if (step instanceof Sort) {
+      file.resize(step.position());
+    }
   }
 
   private static List<Result> performAll(Folder folder, List<Flush> flushes, SharedSync syncs)
@@ -243,6 +265,9 @@ record Flush(
       if (!ResourceExhaustion.causedBy(cause)) {
         throw cause;
       }
+      if (file != null) {
+        undo(file);
+      }
       return unwritten(cause);
     } finally {
       if (lease == null && file != null) {
@@ -269,29 +294,21 @@ record Flush(
   private Result sort(Folder folder, DiskFile file, Sort sort) throws IOException {
 
     // An earlier attempt may have failed after its write.
-    if (file.size() > sort.position) {
+    if (usesNames && file.size() > sort.position) {
       file.resize(sort.position);
     }
     var out = new Output(file, sort);
-    try {
-      Result result = new Result(this, sort.end, JournalFiles.NONE, false, null);
-      if (sort.cached.position() > sort.position || sort.indexed > sort.position) {
-        try (SegmentFile segment = SegmentFile.of(folder, log, base, file, sort.entries)) {
-          int end = Math.clamp(segment.endBefore(sort.beforeFile), sort.end, sort.endMax);
-          int uncachedEnd = end > sort.end ? end : sort.cached.position();
-          segment.read(sort.position, uncachedEnd - sort.position, out::copy);
-          result = new Result(this, end, segment.fileAt(end), segment.hasMissedBytes(), null);
-        }
+    Result result = new Result(this, sort.end, JournalFiles.NONE, false, null);
+    if (sort.cached.position() > sort.position || sort.indexed > sort.position) {
+      try (SegmentFile segment = SegmentFile.of(folder, log, base, file, sort.entries)) {
+        int end = Math.clamp(segment.endBefore(sort.beforeFile), sort.end, sort.endMax);
+        int uncachedEnd = end > sort.end ? end : sort.cached.position();
+        segment.read(sort.position, uncachedEnd - sort.position, out::copy);
+        result = new Result(this, end, segment.fileAt(end), segment.hasMissedBytes(), null);
       }
-      out.finish(sort.cached.buffers());
-      return result;
-    } catch (IOException cause) {
-      // A start would trust bytes that are not synced, and a direct write must not overlap them.
-      if (ResourceExhaustion.causedBy(cause)) {
-        file.resize(sort.position);
-      }
-      throw cause;
     }
+    out.finish(sort.cached.buffers());
+    return result;
   }
 
   /// Appends to a segment's file in large pieces.

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// descriptor][#dropFile] is flushed *by name*: the flush opens the file, writes, syncs and closes
 /// it.
 public final class SegmentTail {
+  private static final long PAUSE_TICK_MS = 500;
+
   private final WriteCache cache;
   private final LogId log;
   private final long base;
@@ -96,6 +98,7 @@ public final class SegmentTail {
   private boolean next;
   private @Nullable Flush flushing;
   private boolean paused;
+  private int pauseTicks;
   private boolean stalled;
   private boolean closed;
 
@@ -280,11 +283,8 @@ public final class SegmentTail {
     reclaimedFile = sortedFile;
     dropExtents(start());
     schedule();
-    // A truncation that has paused the flushes may itself wait for disk space.
-    await(
-        () ->
-            stalled || (paused && cache.lacksSpace()) || (synced() >= position && !isReclaimDue()),
-        task);
+    int ticks = pauseTicks;
+    await(() -> stalled || pauseTicks != ticks || (synced() >= position && !isReclaimDue()), task);
   }
 
   /// The journal's oldest file with bytes that are not synced in the segment's file.
@@ -457,7 +457,7 @@ public final class SegmentTail {
     boolean usesNames = file == null || hasIndex || !sortsAll() || start() > flushed;
     if (usesNames && !owner.beginUseOfNames(this::resume)) {
       paused = true;
-      cache.loop().post(this::notifyWaiters);
+      tickWhilePaused();
       return null;
     }
     next = false;
@@ -467,6 +467,22 @@ public final class SegmentTail {
     flushing = new Flush(this, log, base, lease, nextStep(), usesNames, syncs, isOptional);
     hasIndex |= flushing.step() instanceof Flush.Index index && index.size() > 0;
     return flushing;
+  }
+
+  /// Ends the wait of reclaims. A truncation that has paused the flushes may need the disk space
+  /// that a reclaim frees.
+  private void tickWhilePaused() {
+    cache
+        .loop()
+        .after(
+            PAUSE_TICK_MS,
+            () -> {
+              if (paused && !closed) {
+                pauseTicks++;
+                notifyWaiters();
+                tickWhilePaused();
+              }
+            });
   }
 
   private Flush.Step nextStep() {
@@ -488,7 +504,7 @@ public final class SegmentTail {
     return new Flush.Sort(
         flushed,
         to,
-        flushed < extents.from() && storedFile < reclaimedFile ? limit : to,
+        flushed < extents.from() && storedFile < reclaimedFile ? Math.max(limit, to) : to,
         reclaimedFile,
         to == end ? endOffset : flushedOffset,
         entries(flushed, cachedFrom),

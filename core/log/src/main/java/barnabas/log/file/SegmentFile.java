@@ -263,11 +263,11 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
         read(at, piece.clear().limit(Math.min(READ_BYTES, end - at)));
         file.write(at, piece.flip());
       }
+      file.sync();
     } catch (IOException cause) {
       file.resize(fileBytes);
       throw cause;
     }
-    file.sync();
     fileBytes = Math.max(fileBytes, end);
   }
 

@@ -197,8 +197,8 @@ final class FileChain {
         (JournalFiles.position(position) == 0 ? 0 : longExcessBytes) + (isLong ? bytes : -bytes);
     FileSlice place = requireNonNull(file.open).slice(JournalFiles.position(position), bytes);
     position += bytes;
-    if (space() == 0) {
-      // The position may be the next file's first address now.
+    if (JournalFiles.number(position) > file.number) {
+      // A full file of the largest size ends at the next file's first address.
       retire();
     }
 
