@@ -424,6 +424,7 @@ describe("the console of three nodes", () => {
       (await (await saved).fetchPostData()) ?? "",
       /JsonConverter","value.converter.schemas.enable":"false"/,
     );
+    await tab.sees("Changed the settings of archive");
 
     await tab.answer("connector-plugins", { plugins: [{ className: "FileStreamSink", type: "sink", version: "1" }] });
     await tab.answer("connectors/copy", {});
@@ -433,6 +434,8 @@ describe("the console of three nodes", () => {
     const created = tab.page.waitForRequest((request) => request.method() === "PUT");
     await tab.click("Create connector");
     assert.match((await (await created).fetchPostData()) ?? "", /"deadLetters":false/);
+    // The response opens the new connector's view, which would replace the next test's.
+    await tab.sees("Created copy");
   });
 
   test("a list of 10,000 topics has only the visible rows in the document", async (context) => {

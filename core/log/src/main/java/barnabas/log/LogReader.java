@@ -8,6 +8,7 @@ import barnabas.log.file.BlockCheck;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
+import barnabas.log.file.FileWindow;
 import barnabas.log.file.ReadPlan;
 import barnabas.log.file.SegmentFile;
 import barnabas.log.producer.AbortedPageDamaged;
@@ -195,7 +196,9 @@ final class LogReader {
         cachedFrom,
         bytes -> {
           loaded.fill(bytes);
-          return !bytes.hasMissedBytes();
+          // The zeros in place of missing bytes may be the right bytes.
+          return !bytes.hasMissedBytes()
+              || new FileWindow(cached.after(loaded.after(bytes)), to).areValidFrom(from);
         },
         Outcome.of(
             isIntact -> {

@@ -86,6 +86,15 @@ public final class FileWindow {
     return sound ? batch : null;
   }
 
+  /// Whether all bytes from a position on are batches whose CRCs match.
+  public boolean areValidFrom(int position) throws IOException {
+    int next = position;
+    while (batchAt(next) instanceof BatchHeader batch) {
+      next += batch.sizeInBytes();
+    }
+    return next == size;
+  }
+
   private BatchHeader headerCopied(int index) {
     return BatchHeader.headerAt(header.put(0, window, index, BatchHeader.HEADER_BYTES), 0);
   }

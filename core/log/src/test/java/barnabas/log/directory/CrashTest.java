@@ -108,11 +108,7 @@ final class CrashTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "file.SegmentFile, distrustSorted",
-    "cache.Flush, deleteIndexes",
-    "file.SegmentFile, syncExtents"
-  })
+  @CsvSource({"cache.Flush, deleteIndexes", "file.SegmentFile, syncExtents"})
   void aMissingSafeguardOnAVolumeIsNoticed(String type, String method) throws Exception {
     Object mutant = new Mutant("log." + type, method, "log").create(getClass());
 

@@ -5,20 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.log.cache.CacheSettings;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.DiskFaults.Kind;
+import barnabas.sim.ports.Mutant;
 import barnabas.sim.ports.SimTuning;
 import java.io.IOException;
+import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// A backlog is sorted while the process runs out of file descriptors at random operations.
+/// A backlog is sorted while random operations lack file descriptors or disk space, or the power
+/// fails.
 final class SortingFaultsTest {
   private static final int SEEDS = Integer.getInteger("barnabas.seeds", 24);
   private static final int VALUE_BYTES = 4_000;
   private static final int RECORDS = 200;
 
-  @Test
-  void noRecordIsLostAndNoIndexIsLeft() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void noRecordIsLostAndNoIndexIsLeft(boolean lacksSpace) throws IOException {
+    DiskFaults.Fault lack =
+        lacksSpace ? DiskFaults.Fault.full() : new DiskFaults.Fails("Too many open files");
+    Set<Kind> failing =
+        lacksSpace ? Set.of(Kind.WRITE, Kind.DELETE) : Set.of(Kind.OPEN, Kind.FOLDER_SYNC);
     for (int seed = 0; seed < SEEDS; seed++) {
       var random = new SplittableRandom(seed);
       LogWorld w = withBacklog(seed);
@@ -33,10 +44,10 @@ final class SortingFaultsTest {
       w.medium()
           .faults(
               each ->
-                  (each.kind() == Kind.OPEN || each.kind() == Kind.FOLDER_SYNC)
+                  failing.contains(each.kind())
                           && each.path().startsWith(LogWorld.LOG.folderName())
                           && random.nextInt(100) < percent
-                      ? new DiskFaults.Fails("Too many open files")
+                      ? lack
                       : DiskFaults.Fault.NONE);
 
       w.world.runFor(isOpen ? random.nextInt(40_000) : random.nextInt(90_000, 100_000));
@@ -50,18 +61,48 @@ final class SortingFaultsTest {
           .as("seed %s", seed)
           .noneMatch(path -> path.endsWith(".extents"));
       w.appendSynced(LogWorld.value(RECORDS, VALUE_BYTES));
-      w.node.cutPower();
-      w.start();
-      w.open(LogWorld.LOG);
-      assertThat(
-              w.records(0, 100_000)
-                  .equals(
-                      IntStream.rangeClosed(0, RECORDS)
-                          .mapToObj(i -> i + "=" + LogWorld.value(i, VALUE_BYTES))
-                          .toList()))
-          .as("seed %s has all records", seed)
-          .isTrue();
+      assertSurviveAPowerCut(w, RECORDS + 1);
     }
+  }
+
+  @Test
+  void aPowerCutBeforeTheSyncOfSortedBytesLosesNothing() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      LogWorld w = withBacklog(seed);
+      w.journal = w.journal.withBusyShare(2);
+      w.restart();
+      int[] syncsLeft = {1 + seed % 3};
+      w.medium()
+          .faults(
+              each ->
+                  each.kind() == Kind.SYNC && each.path().endsWith(".log") && --syncsLeft[0] <= 0
+                      ? new DiskFaults.Hangs()
+                      : DiskFaults.Fault.NONE);
+      w.until(() -> syncsLeft[0] <= 0);
+      w.medium().faults(DiskFaults.NONE);
+
+      assertSurviveAPowerCut(w, RECORDS);
+    }
+  }
+
+  @Test
+  void aStartThatTrustsUnsyncedSortedBytesIsNoticed() throws Exception {
+    Object mutant = new Mutant("log.file.SegmentFile", "distrustSorted", "log").create(getClass());
+
+    assertThat(Mutant.fails(mutant, "aPowerCutBeforeTheSyncOfSortedBytesLosesNothing")).isTrue();
+  }
+
+  private static void assertSurviveAPowerCut(LogWorld w, int records) {
+    w.node.cutPower();
+    w.start();
+    w.open(LogWorld.LOG);
+    List<String> expected =
+        IntStream.range(0, records)
+            .mapToObj(i -> i + "=" + LogWorld.value(i, VALUE_BYTES))
+            .toList();
+    assertThat(w.records(0, 100_000).equals(expected))
+        .as("seed %s has all records", w.world.seed())
+        .isTrue();
   }
 
   private static LogWorld withBacklog(int seed) {
