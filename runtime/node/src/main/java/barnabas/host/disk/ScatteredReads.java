@@ -4,13 +4,12 @@ import barnabas.world.DeviceModel.Kind;
 import barnabas.world.Disk;
 import barnabas.world.DiskFile;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 
 /// Decides how the frames of one log are read from the journal's files, where they lie between
-/// those of other logs. Shared by a directory's threads; guarded by itself.
+/// those of other logs. Shared by a directory's threads.
 ///
 /// A volume that allows 3,000 operations a second gives 6 MB/s in reads of 2 KiB. So while the
 /// readers together want much of a file, it is read in large chunks, and they share those through
@@ -24,13 +23,46 @@ final class ScatteredReads {
 
   private final LinkedHashMap<String, Use> files = new LinkedHashMap<>();
 
-  record Range(long position, int size) {}
+  /// Brings ranges of a file into the page cache.
+  interface Loader {
+    void load(long position, int size) throws IOException;
+  }
 
-  /// Returns the ranges that the caller must bring into the page cache.
+  /// Has the chunks around the pieces loaded, if that pays. A reader waits for the chunks that
+  /// another one is loading, since its own small reads would split the large ones.
   ///
-  /// @param cold receives the pieces that must be read from the device one by one
-  synchronized List<Range> plan(
-      String path, List<DiskFile.Piece> pieces, List<DiskFile.Piece> cold) {
+  /// @return the pieces that must be read from the device one by one
+  List<DiskFile.Piece> load(String path, List<DiskFile.Piece> pieces, Loader loader)
+      throws IOException {
+    Use use;
+    boolean isDense;
+    synchronized (this) {
+      Disk.Priority priority = IoBudget.priority();
+      use = useOf(path);
+      pieces.forEach(use.of(priority)::add);
+      // The first reader of a file can't tell yet whether others will follow.
+      isDense = files.values().stream().anyMatch(each -> each.of(priority).isDense());
+    }
+    if (!isDense) {
+      BitSet loaded = use.loaded;
+      return pieces.stream()
+          .filter(each -> loaded.nextClearBit(firstChunk(each)) < endChunk(each))
+          .toList();
+    }
+    BitSet due = new BitSet();
+    pieces.forEach(each -> due.set(firstChunk(each), endChunk(each)));
+    synchronized (use) {
+      due.andNot(use.loaded);
+      for (int from = due.nextSetBit(0); from >= 0; from = due.nextSetBit(due.nextClearBit(from))) {
+        loader.load((long) from * CHUNK_BYTES, (due.nextClearBit(from) - from) * CHUNK_BYTES);
+      }
+      due.or(use.loaded);
+      use.loaded = due;
+    }
+    return List.of();
+  }
+
+  private Use useOf(String path) {
     long nowNanos = System.nanoTime();
     files.values().removeIf(each -> nowNanos - each.usedNanos > RECENT_NANOS);
     if (files.size() == FILES_MAX && !files.containsKey(path)) {
@@ -38,31 +70,7 @@ final class ScatteredReads {
     }
     Use use = files.computeIfAbsent(path, _ -> new Use());
     use.usedNanos = nowNanos;
-    for (DiskFile.Piece each : pieces) {
-      use.costBytes += Math.max(each.target().remaining(), IoBudget.OPERATION_BYTES);
-      use.wanted.set(firstChunk(each));
-    }
-    // The first reader of a file can't tell yet whether others will follow.
-    boolean isDense = files.values().stream().anyMatch(Use::isDense);
-    BitSet due = new BitSet();
-    for (DiskFile.Piece each : pieces) {
-      int end = (int) Math.ceilDiv(each.position() + each.target().remaining(), CHUNK_BYTES);
-      if (use.loaded.nextClearBit(firstChunk(each)) >= end) {
-        continue;
-      } else if (isDense) {
-        due.set(firstChunk(each), end);
-      } else {
-        cold.add(each);
-      }
-    }
-    due.andNot(use.loaded);
-    use.loaded.or(due);
-    List<Range> ranges = new ArrayList<>();
-    for (int from = due.nextSetBit(0); from >= 0; from = due.nextSetBit(due.nextClearBit(from))) {
-      ranges.add(
-          new Range((long) from * CHUNK_BYTES, (due.nextClearBit(from) - from) * CHUNK_BYTES));
-    }
-    return ranges;
+    return use;
   }
 
   /// Lets the device work on several small reads at a time, which plain reads would not.
@@ -88,18 +96,39 @@ final class ScatteredReads {
     return (int) (piece.position() / CHUNK_BYTES);
   }
 
-  /// The recent reads of one file, in chunks.
+  private static int endChunk(DiskFile.Piece piece) {
+    return (int) Math.ceilDiv(piece.position() + piece.target().remaining(), CHUNK_BYTES);
+  }
+
+  /// The recent reads of one file.
   private static final class Use {
+    final Demand sorter = new Demand();
+    final Demand readers = new Demand();
+    long usedNanos;
+
+    /// The chunks in the page cache. It is replaced under this object's lock, and never changed.
+    volatile BitSet loaded = new BitSet();
+
+    Demand of(Disk.Priority priority) {
+      // The sorter reads all logs, which says nothing about the consumers.
+      return priority == Disk.Priority.FLUSH ? sorter : readers;
+    }
+  }
+
+  /// The chunks that were wanted. Guarded by the [ScatteredReads].
+  private static final class Demand {
     final BitSet wanted = new BitSet();
-    final BitSet loaded = new BitSet();
 
     /// The cost of the wanted pieces if each were read alone.
     long costBytes;
 
-    long usedNanos;
+    void add(DiskFile.Piece piece) {
+      costBytes += Math.max(piece.target().remaining(), IoBudget.OPERATION_BYTES);
+      wanted.set(firstChunk(piece));
+    }
 
     boolean isDense() {
-      return costBytes >= (long) wanted.cardinality() * CHUNK_BYTES;
+      return costBytes > 0 && costBytes >= (long) wanted.cardinality() * CHUNK_BYTES;
     }
   }
 }
