@@ -13,7 +13,7 @@ public interface DiskFile extends ReadableFile {
   void write(long position, ByteBuffer source) throws IOException;
 
   /// Writes several buffers one after the other. A [durable][Folder#openDurable] file sends them to
-  /// the device in one request, and only one thread at a time may write to it this way.
+  /// the device in one request.
   default void write(long position, List<ByteBuffer> sources) throws IOException {
     long at = position;
     for (ByteBuffer source : sources) {

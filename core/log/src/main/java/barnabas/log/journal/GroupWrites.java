@@ -14,8 +14,7 @@ final class GroupWrites {
   private final long runId;
   private final int groupBytesMax;
 
-  /// The buffers of the writes, allocated at their first use. Only the first gathers, since a file
-  /// takes one gathering write at a time.
+  /// The buffers of the writes, allocated at their first use.
   private final List<JournalGroup> slots = new ArrayList<>();
 
   private final ArrayDeque<Write> inFlight = new ArrayDeque<>();
@@ -59,7 +58,7 @@ final class GroupWrites {
     slot = Integer.numberOfTrailingZeros(~busy);
     Invariant.check(slot < WRITES_MAX, "a write must have a free buffer", position);
     if (slot == slots.size()) {
-      slots.add(new JournalGroup(groupBytesMax, slot == 0));
+      slots.add(new JournalGroup(groupBytesMax));
     }
     bytesMax = Math.min(space, groupBytesMax);
     slots.get(slot).begin(position, JournalFormat.mask(runId, unwrittenGroup()));

@@ -34,13 +34,9 @@ final class JournalGroup {
   private int frameCount;
   private int mask;
 
-  /// @param gathers false to copy all frames, so that the group is one buffer
-  JournalGroup(int bytesMax, boolean gathers) {
+  JournalGroup(int bytesMax) {
     this.copies = Folder.alignedBuffer(bytesMax);
-    this.longRunBytes =
-        gathers
-            ? Math.max(2 * Folder.SECTOR_BYTES, bytesMax / LONG_RUNS_PER_GROUP)
-            : Integer.MAX_VALUE;
+    this.longRunBytes = Math.max(2 * Folder.SECTOR_BYTES, bytesMax / LONG_RUNS_PER_GROUP);
   }
 
   /// Empties the group.

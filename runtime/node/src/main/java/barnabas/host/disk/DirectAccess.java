@@ -4,9 +4,12 @@ import com.sun.nio.file.ExtendedOpenOption;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,12 +24,14 @@ final class DirectAccess {
   /// A channel for the caller to close, or null if the file can't be reached this way.
   ///
   /// @param key the result of [#keyOf] when the file was opened
-  static @Nullable FileChannel reopen(Path name, @Nullable Object key, StandardOpenOption mode) {
+  static @Nullable FileChannel reopen(Path name, @Nullable Object key, OpenOption... modes) {
     if (key == null) {
       return null;
     }
     try {
-      FileChannel direct = FileChannel.open(name, mode, ExtendedOpenOption.DIRECT);
+      Set<OpenOption> options = new HashSet<>(List.of(modes));
+      options.add(ExtendedOpenOption.DIRECT);
+      FileChannel direct = FileChannel.open(name, options);
       if (key.equals(keyOf(name))) {
         return direct;
       }

@@ -76,8 +76,6 @@ final class DiskThreads {
   private static int threadCount(Priority priority) {
     return switch (priority) {
       case FOREGROUND, FLUSH, BACKGROUND -> 16;
-      // For all loops together. Further commits wait their turn, while their logs gather appends.
-
       // They are all busy for seconds, and compete with the loops for the cores.
       case BULK -> 8;
       case OVERLAPPING -> 3;

@@ -16,10 +16,10 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// An open file of a [HostDisk]. Its mutable fields are guarded by this object.
@@ -58,6 +58,8 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
   /// Held during a sync. Linux reports a failed write once per open file, so one of two concurrent
   /// syncs would succeed.
   private final Object oneSync = new Object();
+
+  private final ReentrantLock gathering = new ReentrantLock();
 
   /// Counts changes that have ended. The first is whatever happened before the file was opened.
   private long changes = 1;
@@ -132,10 +134,7 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
     try {
       if (durable) {
         try (var _ = disk.budget.measure(Kind.SYNCED_WRITE, size)) {
-          GatherWrites.write(channel, position, sources);
-          if (DSYNC_STAYS_IN_CACHE) {
-            channel.force(false);
-          }
+          writeDurably(position, sources);
         }
       } else if (size >= IoBudget.BYTES_MIN && IoBudget.applies()) {
         inPieces(position, sources, this::writeThrough);
@@ -149,6 +148,27 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
     } finally {
       disk.stalls.end();
       changed();
+    }
+  }
+
+  /// A gathering write uses its channel's position, so one that overlaps another opens a channel.
+  private void writeDurably(long position, List<ByteBuffer> sources) throws IOException {
+    boolean overlaps = sources.size() > 1 && gathering.isLocked();
+    try (FileChannel own =
+        overlaps ? reopenDirect(StandardOpenOption.WRITE, StandardOpenOption.DSYNC) : null) {
+      if (own != null || sources.size() == 1) {
+        GatherWrites.write(own == null ? channel : own, position, sources);
+      } else {
+        gathering.lock();
+        try {
+          GatherWrites.write(channel, position, sources);
+        } finally {
+          gathering.unlock();
+        }
+      }
+    }
+    if (DSYNC_STAYS_IN_CACHE) {
+      channel.force(false);
     }
   }
 
@@ -188,10 +208,9 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
 
   @Override
   public void read(List<Piece> pieces) throws IOException {
-    List<Piece> cold = new ArrayList<>();
-    for (ScatteredReads.Range each : disk.scatteredReads.plan(path, pieces, cold)) {
-      readInIfCold(new Range(each.position(), each.size()));
-    }
+    List<Piece> cold =
+        disk.scatteredReads.load(
+            path, pieces, (position, size) -> readInIfCold(new Range(position, size)));
     ScatteredReads.readTogether(disk, this, cold);
     readAll(pieces);
   }
@@ -253,8 +272,8 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
     void write(long position, List<ByteBuffer> piece) throws IOException;
   }
 
-  private @Nullable FileChannel reopenDirect(StandardOpenOption mode) {
-    return disk.hasDirectIo() ? DirectAccess.reopen(name(), key, mode) : null;
+  private @Nullable FileChannel reopenDirect(StandardOpenOption... modes) {
+    return disk.hasDirectIo() ? DirectAccess.reopen(name(), key, modes) : null;
   }
 
   @Override

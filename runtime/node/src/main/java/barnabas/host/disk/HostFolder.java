@@ -1,7 +1,6 @@
 package barnabas.host.disk;
 
 import barnabas.world.DeviceModel.Kind;
-import barnabas.world.Disk.Priority;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.SharedSync;
@@ -20,8 +19,6 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,22 +48,8 @@ public final class HostFolder implements Folder {
   /// Fewer files are handled one after the other: threads would take longer to begin.
   private static final int STEPS_AT_ONCE_MIN = 8;
 
-  /// The time that it takes to hand a sync to another thread.
-  private static final long THREAD_NANOS = 50_000;
-
-  /// Threads must save at least this much time.
-  private static final long PARALLEL_SYNCS_NANOS_MIN = 500_000;
-
-  private static final int MEASURED_CALLS_ONE_IN = 32;
-
   /// A sync of the file system also waits for what other programs have written.
   private static final int FILE_SYSTEM_SYNC_MIN = 256;
-
-  private final AtomicInteger syncCalls = new AtomicInteger();
-
-  /// The time that a thread would save for each further file of [#sync(List)]. It is 0 where the
-  /// first sync commits the metadata of all files, and the device has no cache to flush.
-  private final AtomicLong laterSyncNanos = new AtomicLong();
 
   private final HostDisk disk;
   private final Path root;
@@ -204,21 +187,10 @@ public final class HostFolder implements Folder {
 
   @Override
   public void sync(List<DiskFile> files) throws IOException {
-    if (files.size() <= 1) {
-      Folder.super.sync(files);
-      return;
+    if (files.size() > 1) {
+      writeBack(files);
     }
-    writeBack(files);
-    if (files.size() * laterSyncNanos.get() >= PARALLEL_SYNCS_NANOS_MIN
-        && syncCalls.incrementAndGet() % MEASURED_CALLS_ONE_IN != 0) {
-      syncInParallel(files);
-      return;
-    }
-    files.getFirst().sync();
-    long beganNanos = System.nanoTime();
-    Folder.super.sync(files.subList(1, files.size()));
-    long nanos = (System.nanoTime() - beganNanos) / (files.size() - 1);
-    laterSyncNanos.updateAndGet(old -> old + (Math.max(0, nanos - THREAD_NANOS) - old) / 4);
+    forEach(files, DiskFile::sync);
   }
 
   @Override
@@ -260,17 +232,6 @@ public final class HostFolder implements Folder {
         bytes = 0;
       }
     }
-  }
-
-  private void syncInParallel(List<DiskFile> files) throws IOException {
-    var steps =
-        new ParallelSteps<DiskFile, Boolean>(
-            files,
-            file -> {
-              file.sync();
-              return true;
-            });
-    steps.run(disk.threads.of(IoBudget.applies() ? Priority.FLUSH : Priority.FOREGROUND));
   }
 
   @Override

@@ -14,10 +14,10 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
-/// One call of [Folder#map], or the syncs of several files, on the calling thread and those of a
-/// pool, all with the caller's priority. These are platform threads, since a virtual thread blocks
-/// its carrier thread while it reads a file. With virtual threads, a machine with two cores would
-/// have only two reads in flight.
+/// One call of [Folder#map], on the calling thread and those of a pool, all with the caller's
+/// priority. These are platform threads, since a virtual thread blocks its carrier thread while it
+/// reads a file. With virtual threads, a machine with two cores would have only two reads in
+/// flight.
 final class ParallelSteps<T, R> {
   /// Each has at most two files open.
   private static final int THREADS_MAX = 16;
