@@ -372,7 +372,7 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
   private void start(Append append) {
     boolean ofTransaction = false;
     for (var batch : RecordBatches.in(append.bytes)) {
-      append.segment.blocks().add(batch);
+      append.segment.index(batch);
       ofTransaction |= isOfTransaction(batch);
     }
     following = append.released != null;

@@ -14,7 +14,9 @@ import barnabas.log.file.SegmentTimes;
 import barnabas.log.journal.JournalEntry;
 import barnabas.log.journal.JournalWriter;
 import barnabas.log.journal.Reclaim;
+import barnabas.record.BatchHeader;
 import barnabas.world.DiskFile;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// One file of a log, holding the batches from its base offset up to the next segment's. Owned by
@@ -34,6 +36,7 @@ public final class Segment implements JournalEntry.Target, SegmentIndex {
 
   private @Nullable SegmentTail tail;
   private boolean isTracked;
+  private boolean isRead;
   private long opening;
   private long usedNanos;
 
@@ -325,6 +328,18 @@ public final class Segment implements JournalEntry.Target, SegmentIndex {
     readBlocks.put(opening, check);
   }
 
+  /// Indexes a batch. A reader that has fallen behind may continue in the middle of any block, so a
+  /// segment with readers caches the positions of the blocks that it closes.
+  void index(BatchHeader batch) {
+    BatchMap open = blocks().open();
+    blocks().add(batch);
+    int last = table().count() - 1;
+    if (isRead && blocks().open() != open && table().verified(last)) {
+      readBlocks.put(
+          opening, new BlockCheck.Found(BlockCheck.Block.of(table(), last), open, List.of()));
+    }
+  }
+
   @Override
   public BlockTable table() {
     return blocks().table();
@@ -332,12 +347,9 @@ public final class Segment implements JournalEntry.Target, SegmentIndex {
 
   @Override
   public @Nullable BatchMap map(int block) {
-    int closed = table().count();
-    if (block == closed) {
+    isRead = true;
+    if (block == table().count()) {
       return blocks().open();
-    }
-    if (block == closed - 1 && table().verified(block) && blocks().previous().count() > 0) {
-      return blocks().previous();
     }
     BlockCheck.Found check = check(block);
     return check == null ? null : check.batches();

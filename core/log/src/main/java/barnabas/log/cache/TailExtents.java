@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.function.IntPredicate;
 import java.util.zip.CRC32C;
 
-/// Where a segment's newest appends are, in memory and in the journal. They are kept in arrays,
+/// Where a segment's newest appends are, in memory and in the journal. They are kept in an array,
 /// since there may be a million. Owned by the [SegmentTail].
 final class TailExtents {
   /// In place of the address of a frame that is not durable yet.
@@ -19,11 +19,12 @@ final class TailExtents {
 
   private static final int CAPACITY_MIN = 2;
 
-  /// For each extent its end in the segment, its position in the [PageChain], and its address.
-  private int[] ends = new int[CAPACITY_MIN];
+  private static final int FIELDS = 3;
 
-  private long[] cached = new long[CAPACITY_MIN];
-  private long[] addresses = new long[CAPACITY_MIN];
+  /// For each extent its end in the segment, its position in the [PageChain], and its address. They
+  /// are adjacent, so that an append touches one line of the CPU's cache.
+  private long[] fields = new long[FIELDS * CAPACITY_MIN];
+
   private int count;
 
   /// No extent before this index is pending.
@@ -45,43 +46,43 @@ final class TailExtents {
   }
 
   boolean isFull() {
-    return count == ends.length;
+    return FIELDS * count == fields.length;
   }
 
   void add(int length, long chainPosition, long address) {
     if (isFull()) {
       keep(0, 2 * count);
     }
-    ends[count] = startOf(count) + length;
-    cached[count] = chainPosition;
-    addresses[count++] = address;
+    fields[FIELDS * count] = startOf(count) + length;
+    fields[FIELDS * count + 1] = chainPosition;
+    fields[FIELDS * count++ + 2] = address;
   }
 
   /// Notes the address of the pending extent that ends at a position, unless it was dropped.
   void journaled(int end, long address) {
-    while (firstPending < count && ends[firstPending] <= end) {
-      if (ends[firstPending++] == end) {
-        addresses[firstPending - 1] = address;
+    for (; firstPending < count && endOf(firstPending) <= end; firstPending++) {
+      if (endOf(firstPending) == end) {
+        fields[FIELDS * firstPending + 2] = address;
       }
     }
   }
 
   /// The position from which all bytes are in memory.
   int cachedFrom(PageChain chain) {
-    return startOf(search(i -> cached[i] >= chain.start()));
+    return startOf(search(i -> chainPositionOf(i) >= chain.start()));
   }
 
   /// Where the first cached extent after a position of the segment is in the chain.
   long chainPositionFrom(int position, PageChain chain) {
-    int index = search(i -> ends[i] > position && cached[i] >= chain.start());
-    return index < count ? cached[index] : Long.MAX_VALUE;
+    int index = search(i -> endOf(i) > position && chainPositionOf(i) >= chain.start());
+    return index < count ? chainPositionOf(index) : Long.MAX_VALUE;
   }
 
   /// The journal's file that has the first durable extent after a position, or [JournalFiles#NONE].
   long fileFrom(int position) {
-    for (int i = indexOf(position); i < count && addresses[i] != PENDING; i++) {
-      if (addresses[i] != NOT_JOURNALED) {
-        return JournalFiles.number(addresses[i]);
+    for (int i = indexOf(position); i < count && addressOf(i) != PENDING; i++) {
+      if (addressOf(i) != NOT_JOURNALED) {
+        return JournalFiles.number(addressOf(i));
       }
     }
     return JournalFiles.NONE;
@@ -92,9 +93,9 @@ final class TailExtents {
   int endBefore(long file, int position) {
     int end = 0;
     for (int i = indexOf(position);
-        i < count && addresses[i] != PENDING && JournalFiles.number(addresses[i]) < file;
+        i < count && addressOf(i) != PENDING && JournalFiles.number(addressOf(i)) < file;
         i++) {
-      end = addresses[i] == NOT_JOURNALED ? end : ends[i];
+      end = addressOf(i) == NOT_JOURNALED ? end : endOf(i);
     }
     return end;
   }
@@ -106,16 +107,16 @@ final class TailExtents {
     var entries = ByteBuffer.allocate(Math.max(0, last - first) * ExtentIndex.ENTRY_BYTES);
     var crc = new CRC32C();
     for (int i = first; i < last; i++) {
-      Invariant.ordered(0, addresses[i], "an extent must be durable", this);
-      new ExtentIndex.Extent(ends[i], addresses[i]).write(crc, entries);
+      Invariant.ordered(0, addressOf(i), "an extent must be durable", this);
+      new ExtentIndex.Extent(endOf(i), addressOf(i)).write(crc, entries);
     }
     return entries.flip();
   }
 
   /// Adds the cached bytes from a range's position up to an end to the range.
   void pin(PinnedRange range, int end, PageChain chain) {
-    for (int at = range.position(), i = indexOf(at); at < end; at = ends[i++]) {
-      chain.addTo(range, cached[i] + at - startOf(i), Math.min(end, ends[i]) - at);
+    for (int at = range.position(), i = indexOf(at); at < end; at = endOf(i++)) {
+      chain.addTo(range, chainPositionOf(i) + at - startOf(i), Math.min(end, endOf(i)) - at);
     }
   }
 
@@ -131,20 +132,30 @@ final class TailExtents {
 
   private void keep(int first, int capacity) {
     int end = first + Math.max(CAPACITY_MIN, capacity);
-    ends = Arrays.copyOfRange(ends, first, end);
-    cached = Arrays.copyOfRange(cached, first, end);
-    addresses = Arrays.copyOfRange(addresses, first, end);
+    fields = Arrays.copyOfRange(fields, FIELDS * first, FIELDS * end);
     count -= first;
     firstPending = Math.max(0, firstPending - first);
   }
 
   private int startOf(int index) {
-    return index == 0 ? from : ends[index - 1];
+    return index == 0 ? from : endOf(index - 1);
+  }
+
+  private int endOf(int index) {
+    return (int) fields[FIELDS * index];
+  }
+
+  private long chainPositionOf(int index) {
+    return fields[FIELDS * index + 1];
+  }
+
+  private long addressOf(int index) {
+    return fields[FIELDS * index + 2];
   }
 
   /// The index of the first extent that ends after a position.
   private int indexOf(int position) {
-    return search(i -> ends[i] > position);
+    return search(i -> endOf(i) > position);
   }
 
   private int search(IntPredicate isReached) {

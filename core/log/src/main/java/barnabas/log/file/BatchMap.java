@@ -9,32 +9,28 @@ import java.util.Arrays;
 /// Batches are contiguous, except where the bytes between them are corrupt.
 public final class BatchMap {
 
-  /// Each open segment has two maps, which in a quiet partition are empty or nearly so.
+  /// Each open segment has a map, which in a quiet partition is empty or nearly so.
   private static final int[] NONE = {};
 
   private static final int FIRST_CAPACITY = 2;
+  private static final int FIELDS = 4;
 
-  private int[] offsetDelta = NONE;
-  private int[] nextDelta = NONE;
-  private int[] position = NONE;
-  private int[] end = NONE;
+  /// The fields of a batch are adjacent, so that an append touches one line of the CPU's cache.
+  private int[] batches = NONE;
+
   private int count;
 
   /// @param delta the batch's base offset less the segment's
   /// @param next the offset after its last record less the segment's base offset
   void add(int delta, int next, int from, int size) {
-    if (count == position.length) {
-      int capacity = Math.max(FIRST_CAPACITY, count * 2);
-      offsetDelta = Arrays.copyOf(offsetDelta, capacity);
-      nextDelta = Arrays.copyOf(nextDelta, capacity);
-      position = Arrays.copyOf(position, capacity);
-      end = Arrays.copyOf(end, capacity);
+    int at = FIELDS * count++;
+    if (at == batches.length) {
+      batches = Arrays.copyOf(batches, Math.max(FIELDS * FIRST_CAPACITY, 2 * at));
     }
-    offsetDelta[count] = delta;
-    nextDelta[count] = next;
-    position[count] = from;
-    end[count] = from + size;
-    count++;
+    batches[at] = from;
+    batches[at + 1] = from + size;
+    batches[at + 2] = next;
+    batches[at + 3] = delta;
   }
 
   public int count() {
@@ -42,24 +38,24 @@ public final class BatchMap {
   }
 
   public int position(int index) {
-    return position[index];
+    return batches[FIELDS * index];
   }
 
   public int end(int index) {
-    return end[index];
+    return batches[FIELDS * index + 1];
   }
 
   public int nextDelta(int index) {
-    return nextDelta[index];
+    return batches[FIELDS * index + 2];
   }
 
   public int offsetDelta(int index) {
-    return offsetDelta[index];
+    return batches[FIELDS * index + 3];
   }
 
   /// Whether any of the adjacent batches from `first` to `last` is more than a header.
   public boolean hasRecords(int first, int last) {
-    return end[last] - position[first] > (last - first + 1) * BatchHeader.HEADER_BYTES;
+    return end(last) - position(first) > (last - first + 1) * BatchHeader.HEADER_BYTES;
   }
 
   /// The first batch with an offset at or after `delta`, or [#count] if there is none.
@@ -68,7 +64,7 @@ public final class BatchMap {
     int high = count;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (nextDelta[middle] <= delta) {
+      if (nextDelta(middle) <= delta) {
         low = middle + 1;
       } else {
         high = middle;
@@ -82,8 +78,8 @@ public final class BatchMap {
   public int lastWithin(int from, long endMax, long deltaMax) {
     int last = from - 1;
     for (int i = from; i < count; i++) {
-      boolean joined = i == from || position[i] == end[i - 1];
-      if (!joined || end[i] > endMax || nextDelta[i] > deltaMax) {
+      boolean joined = i == from || position(i) == end(i - 1);
+      if (!joined || end(i) > endMax || nextDelta(i) > deltaMax) {
         return last;
       }
       last = i;

@@ -18,7 +18,6 @@ public final class BlockBuilder {
   private final HeaderChecksum checksum;
   private final BlockTable table;
   private BatchMap open = new BatchMap();
-  private BatchMap previous = new BatchMap();
   private int endPosition;
   private int endDelta;
   private long openMaxTimestamp = -1;
@@ -56,7 +55,6 @@ public final class BlockBuilder {
   public void skip(int toPosition, int toDelta) {
     if (toPosition > endPosition && toDelta > endDelta) {
       close();
-      previous = new BatchMap();
       table.add(toPosition, toDelta, -1, 0, false);
     } else {
       openDamaged = true;
@@ -74,7 +72,6 @@ public final class BlockBuilder {
     checksum.begin();
     openDamaged = false;
     openMaxTimestamp = -1;
-    previous = open;
     open = new BatchMap();
   }
 
@@ -86,11 +83,6 @@ public final class BlockBuilder {
   /// The batches after the closed blocks.
   public BatchMap open() {
     return open;
-  }
-
-  /// The batches of the block that was closed last here, possibly none.
-  public BatchMap previous() {
-    return previous;
   }
 
   public int endPosition() {

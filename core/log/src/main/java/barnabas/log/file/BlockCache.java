@@ -4,8 +4,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// An LRU cache of the batch positions in recently read blocks (runs of about 64 KiB in a segment),
-/// shared by one loop's logs in a directory. Owned by the logs' loop.
+/// An LRU cache of the batch positions in recently read or written blocks (runs of about 64 KiB in
+/// a segment), shared by one loop's logs in a directory. Owned by the logs' loop.
 ///
 /// A fetch that starts inside a block finds its position here. A miss costs a round trip to the
 /// directory's I/O threads and a read of the whole block.

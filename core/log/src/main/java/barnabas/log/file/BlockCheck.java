@@ -30,7 +30,7 @@ public final class BlockCheck {
   public record Block(
       int index, int position, int end, int offsetDelta, int nextDelta, int checksum) {
 
-    static Block of(BlockTable table, int index) {
+    public static Block of(BlockTable table, int index) {
       return new Block(
           index,
           table.position(index),

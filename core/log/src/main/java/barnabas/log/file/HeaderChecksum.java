@@ -12,8 +12,6 @@ final class HeaderChecksum {
   private static final int COVERED_BYTES = 21;
 
   private final byte[] identity;
-  private final byte[] header = new byte[COVERED_BYTES];
-  private final ByteBuffer headerBytes = ByteBuffer.wrap(header);
   private final CRC32C crc = new CRC32C();
 
   HeaderChecksum(LogId log, long segmentBase) {
@@ -34,13 +32,14 @@ final class HeaderChecksum {
   }
 
   void add(BatchHeader batch) {
-    headerBytes
-        .putLong(0, batch.baseOffset())
-        .putInt(8, batch.sizeInBytes() - BatchHeader.PREFIX_BYTES)
-        .putInt(12, batch.partitionLeaderEpoch())
-        .put(16, batch.magic())
-        .putInt(17, batch.crc());
-    crc.update(header, 0, COVERED_BYTES);
+    ByteBuffer header =
+        ByteBuffer.allocate(COVERED_BYTES)
+            .putLong(0, batch.baseOffset())
+            .putInt(8, batch.sizeInBytes() - BatchHeader.PREFIX_BYTES)
+            .putInt(12, batch.partitionLeaderEpoch())
+            .put(16, batch.magic())
+            .putInt(17, batch.crc());
+    crc.update(header.array(), 0, COVERED_BYTES);
   }
 
   /// The checksum of the block so far.
