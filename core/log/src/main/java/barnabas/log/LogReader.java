@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import barnabas.log.cache.PinnedRange;
 import barnabas.log.cache.SegmentTail;
+import barnabas.log.cache.WriteCache;
 import barnabas.log.file.BlockCheck;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.Damage;
@@ -37,6 +38,9 @@ final class LogReader {
 
   /// An upload reads on, and each sorting takes a sync.
   private static final int UPLOAD_AHEAD_BYTES = 8 << 20;
+
+  /// The readers of 1,000 partitions then share 256 MiB of the journal in the page cache.
+  private static final int UNSORTED_BYTES_MAX = 256 << 10;
 
   private static final Payload NOTHING = Payload.of(ByteBuffer.allocate(0));
 
@@ -173,7 +177,7 @@ final class LogReader {
     var shorter =
         new ReadPlan.Request(
             wanted.offset(),
-            Math.min(wanted.maxBytes(), ReadPlan.AHEAD_BYTES),
+            Math.min(wanted.maxBytes(), UNSORTED_BYTES_MAX),
             whole.nextOffset(),
             true,
             wanted.purpose());
@@ -183,12 +187,19 @@ final class LogReader {
     int from = range.position();
     int to = from + range.size();
     int cachedFrom = Math.clamp(tail.start(), from, to);
-    PinnedRange loaded = environment.cache().allocate(from, cachedFrom - from);
+    WriteCache cache = environment.cache();
+    PinnedRange loaded = cache.allocate(from, cachedFrom - from);
     PinnedRange cached = tail.pin(cachedFrom, to);
     Runnable release =
         () -> {
           loaded.release();
           cached.release();
+        };
+    Runnable readEnded = environment.journal().readBegins();
+    Runnable ended =
+        () -> {
+          readEnded.run();
+          cache.loaded();
         };
     withBytes(
         segment,
@@ -202,6 +213,7 @@ final class LogReader {
         },
         Outcome.of(
             isIntact -> {
+              ended.run();
               if (isIntact) {
                 List<Payload> parts = loaded.payloads();
                 parts.addAll(cached.payloads());
@@ -214,6 +226,7 @@ final class LogReader {
               read(wanted, result, rounds);
             },
             cause -> {
+              ended.run();
               release.run();
               failed(cause, segment, wanted, result, rounds);
             }));

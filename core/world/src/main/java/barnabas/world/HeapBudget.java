@@ -45,6 +45,9 @@ public record HeapBudget(long heapBytes, int loops, Usage usage) {
     PARSED_SCHEMAS(8, 16),
     /// Never lowered, since a producer that is forgotten may have its retry stored twice.
     PRODUCERS(6),
+    /// The places of appends in the journal, until a checkpoint stores them.
+    EXTENTS(24),
+
     /// Fetch requests for many partitions, while they are decoded.
     FETCH_REQUESTS(12),
     /// Recompressed batches, until they are written.

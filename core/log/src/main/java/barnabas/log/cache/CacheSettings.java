@@ -8,7 +8,8 @@ import barnabas.world.Folder;
 ///   may hold half as much again
 /// @param pageBytes the unit of memory, a multiple of the sector size
 /// @param flushBytes the size of a write to a segment's file that uses the device well
-public record CacheSettings(long bytesMax, int pageBytes, int flushBytes) {
+/// @param heapBytes the limit on the heap for the extents that are not stored yet
+public record CacheSettings(long bytesMax, int pageBytes, int flushBytes, long heapBytes) {
   public static final CacheSettings DEFAULT = new CacheSettings(128 << 20, 64 << 10, 1 << 20);
 
   private static final int PAGES_MIN = 8;
@@ -22,6 +23,14 @@ public record CacheSettings(long bytesMax, int pageBytes, int flushBytes) {
           "inconsistent cache sizes: limit %d, page %d, flush %d"
               .formatted(bytesMax, pageBytes, flushBytes));
     }
+  }
+
+  public CacheSettings(long bytesMax, int pageBytes, int flushBytes) {
+    this(bytesMax, pageBytes, flushBytes, bytesMax / 2);
+  }
+
+  public CacheSettings withHeapBytes(long bytes) {
+    return new CacheSettings(bytesMax, pageBytes, flushBytes, bytes);
   }
 
   /// The same with another limit.

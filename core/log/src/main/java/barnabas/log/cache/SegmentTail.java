@@ -461,11 +461,14 @@ public final class SegmentTail {
       return null;
     }
     next = false;
-    FileSlice lease = file == null ? null : file.slice(0, 0);
     boolean syncs = usesNames || syncWanted > synced() || isReclaimDue();
     boolean isOptional = !isStoreDue() && !isReclaimDue() && !sortsAll();
-    flushing = new Flush(this, log, base, lease, nextStep(), usesNames, syncs, isOptional);
-    hasIndex |= flushing.step() instanceof Flush.Index index && index.size() > 0;
+    Flush.Step step = nextStep();
+    // Storing extents leaves a synced file alone.
+    boolean usesFile = step instanceof Flush.Sort || fileSynced < flushed;
+    FileSlice lease = file != null && usesFile ? file.slice(0, 0) : null;
+    flushing = new Flush(this, log, base, lease, step, usesNames, syncs, isOptional);
+    hasIndex |= step instanceof Flush.Index index && index.size() > 0;
     return flushing;
   }
 

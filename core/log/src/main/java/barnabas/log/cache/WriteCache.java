@@ -35,8 +35,8 @@ public final class WriteCache {
   /// Without readers, a busy journal uses this part of the cache.
   private static final int UNREAD_SHARE = 8;
 
-  /// The extents in memory take about a sixth of the cache's size on the heap.
-  private static final int BYTES_PER_EXTENT = 128;
+  /// An extent takes 24 bytes of an array that may be half empty, and some are added during a sync.
+  private static final int BYTES_PER_EXTENT = 64;
 
   private final Loop loop;
   private final CacheSettings settings;
@@ -58,6 +58,7 @@ public final class WriteCache {
 
   private long dirtyBytes;
   private int extents;
+  private int loads;
   private boolean isJournalBusy;
   private long journalNanos;
 
@@ -154,16 +155,23 @@ public final class WriteCache {
     return may;
   }
 
-  /// Whether [#mayPin] has been false for long, so that readers should not wait for it.
+  /// Whether [#mayPin] has been false for long, so that readers should not wait for it. Responses
+  /// that wait for the disk are no slow clients.
   public boolean isPinnedForLong() {
-    return loop.nanos() - unpinnedNanos >= PINNED_NANOS;
+    return loads == 0 && loop.nanos() - unpinnedNanos >= PINNED_NANOS;
   }
 
-  /// Memory for a response that a disk task reads.
+  /// Memory for a response that a disk task reads. [#loaded] must follow.
   public PinnedRange allocate(int position, int size) {
+    loads++;
     wasRead();
     trimSoon();
     return PinnedRange.allocate(pool, position, size);
+  }
+
+  public void loaded() {
+    Invariant.ordered(1, loads--, "a load must end once", loop);
+    unpinnedNanos = loop.nanos();
   }
 
   public PageChain chain() {
@@ -230,7 +238,7 @@ public final class WriteCache {
 
   /// Counts an extent, and returns whether its tail should be synced to bound their number.
   boolean extentAdded(int ofTail) {
-    return ++extents > settings.bytesMax() / BYTES_PER_EXTENT
+    return ++extents > settings.heapBytes() / BYTES_PER_EXTENT
         && ofTail >= extents / Math.max(1, dirty.size());
   }
 

@@ -293,6 +293,12 @@ public final class Journal {
     }
 
     @Override
+    public Runnable readBegins() {
+      loop.runOrPost(() -> load.readBegins(loop.nanos()));
+      return () -> loop.runOrPost(() -> load.readEnded(loop.nanos()));
+    }
+
+    @Override
     public void abandoned(IOException cause) {
       loop.post(() -> fail("the directory failed", cause));
     }

@@ -52,8 +52,9 @@ public final class JournalFormat {
   private static final int GROUP_MAGIC = 0x424A_4752;
   private static final int TAGS_POSITION = 72;
 
-  /// Shared and never changed: direct memory is freed only by a collection.
-  private static final ByteBuffer ZEROS = Folder.alignedBuffer(512 << 10);
+  /// Shared and never changed: direct memory is freed only by a collection. A group waits behind
+  /// one write of this size, which takes 1 ms on a small cloud volume.
+  private static final ByteBuffer ZEROS = Folder.alignedBuffer(128 << 10);
 
   private JournalFormat() {}
 

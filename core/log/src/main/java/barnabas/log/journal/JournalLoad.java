@@ -1,7 +1,8 @@
 package barnabas.log.journal;
 
-/// Tells whether the journal is *busy*: the device transfers its groups for so much of the time
-/// that sorting would slow the appends down. Owned by the journal's loop.
+/// Tells whether the journal is *busy*: the device transfers its groups, or reads them for
+/// consumers, for so much of the time that sorting would slow the clients down. Owned by the
+/// journal's loop.
 ///
 /// Sorting from a backlog reads and writes each byte, so it keeps up only while the journal takes
 /// less than a third of the bandwidth. A wrong answer costs only time.
@@ -14,6 +15,8 @@ final class JournalLoad {
   private final double busyShare;
   private long periodNanos;
   private long lastEndNanos;
+  private int reads;
+  private long readingSinceNanos;
   private long transferNanos;
   private long busyUntilNanos;
 
@@ -40,7 +43,22 @@ final class JournalLoad {
     }
   }
 
+  /// Notes that a client's read of unsorted batches begins.
+  void readBegins(long nowNanos) {
+    readingSinceNanos = reads++ == 0 ? nowNanos : readingSinceNanos;
+  }
+
+  /// Reads may last for many periods, so the journal stays busy for a multiple of their time.
+  void readEnded(long nowNanos) {
+    if (--reads == 0) {
+      double aheadNanos =
+          Math.max(0, busyUntilNanos - nowNanos)
+              + (nowNanos - readingSinceNanos) * Math.max(0, 1 / busyShare - 1);
+      busyUntilNanos = nowNanos + (long) Math.min(aheadNanos, BUSY_NANOS);
+    }
+  }
+
   boolean isBusy(long nowNanos) {
-    return busyShare == 0 || nowNanos - busyUntilNanos < 0;
+    return busyShare == 0 || reads > 0 || nowNanos - busyUntilNanos < 0;
   }
 }

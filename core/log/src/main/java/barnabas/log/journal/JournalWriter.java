@@ -61,6 +61,9 @@ public final class JournalWriter implements Reclaim.User {
     /// See [JournalWriter#erase].
     void erase(long writtenMs);
 
+    /// See [JournalWriter#readBegins].
+    Runnable readBegins();
+
     void abandoned(IOException cause);
   }
 
@@ -132,6 +135,11 @@ public final class JournalWriter implements Reclaim.User {
   /// @param writtenMs they were all appended by this time
   public void erase(long writtenMs) {
     journal.erase(writtenMs);
+  }
+
+  /// Reports that a client's read of unsorted batches begins, and returns the task for its end.
+  public Runnable readBegins() {
+    return journal.readBegins();
   }
 
   /// Records a log's durable end in the journal, so that recovery can tell acknowledged from

@@ -167,6 +167,25 @@ final class BacklogTest {
   }
 
   @Test
+  void aFetchDoesNotSortBecauseOthersWaitLongForTheDisk() throws IOException {
+    appendToBoth(500);
+    w.medium()
+        .faults(
+            DiskFaults.always(
+                new DiskFaults.LateUntil(w.loop().nanos() + 5_000_000_000L), Kind.READ));
+    List<ReadResult> results = new ArrayList<>();
+
+    for (PartitionLog log : List.of(other, w.log)) {
+      w.onLoop(() -> log.fetch(0, 1 << 20, 500, false, (result, _) -> results.add(result)));
+      w.world.runFor(3_000);
+    }
+
+    assertThat(results.stream().map(result -> w.bytes(result).hasRemaining()))
+        .containsExactly(false, true);
+    assertThat(w.medium().size(LogFiles.segment(LogWorld.LOG, 0))).isZero();
+  }
+
+  @Test
   void aTruncationSortsNothing() throws IOException {
     appendToBoth(500);
     List<Long> ends = new ArrayList<>();

@@ -97,7 +97,9 @@ public final class NodeConfiguration {
   /// The write cache of one loop of one directory.
   private static CacheSettings cache(ServerSettings settings, Sizes sizes, int loops) {
     int directories = settings.directories().size();
-    return CacheSettings.DEFAULT.withBytesMax(sizes.cacheBytes() / loops / directories);
+    return CacheSettings.DEFAULT
+        .withBytesMax(sizes.cacheBytes() / loops / directories)
+        .withHeapBytes(Share.EXTENTS.of(sizes.heapBytes()) / loops / directories);
   }
 
   /// As many as fit into a sixth of the heap, for one loop of one directory.
