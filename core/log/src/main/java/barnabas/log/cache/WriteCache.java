@@ -32,6 +32,9 @@ public final class WriteCache {
   /// The reserve grows by at most this many full tails at a time, unless one append needs more.
   private static final int GROWTH_TAILS_MAX = 4;
 
+  /// The reserve grows ahead of need by at most this part of the cache.
+  private static final int AHEAD_SHARE = 8;
+
   /// Without readers, a busy journal uses this part of the cache.
   private static final int UNREAD_SHARE = 8;
 
@@ -115,7 +118,9 @@ public final class WriteCache {
     boolean next = waiting.isEmpty() || waiter == resumed;
     resumed = null;
     if (next && hasMemory(bytes) && neededBytes(bytes) <= reserve.usableBytes()) {
-      if (2 * neededBytes(bytes) > reserve.usableBytes() && !growthFailed) {
+      long needed = neededBytes(bytes);
+      if (needed + Math.min(needed, settings.bytesMax() / AHEAD_SHARE) > reserve.usableBytes()
+          && !growthFailed) {
         growReserve(0);
       }
       return true;

@@ -199,9 +199,10 @@ public final class Journal {
   }
 
   /// On a device with a long latency, more writes in flight let an append begin without waiting for
-  /// the previous group.
+  /// the previous group. Under a full load they would leave the sorter too little of the device to
+  /// free files as fast as they are written.
   private int writesWanted() {
-    return disk.allowsOverlap()
+    return disk.allowsOverlap() && !(sorter.hasManyDeadBytes() && inbox.isBusy())
         ? Math.clamp(disk.device().latencyNanos() / OVERLAP_NANOS, 1, GroupWrites.WRITES_MAX)
         : 1;
   }

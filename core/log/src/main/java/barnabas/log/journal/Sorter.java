@@ -171,7 +171,7 @@ final class Sorter {
     isReclaiming = true;
     boolean isLast = owner.isDrained();
     long openFile = openFile();
-    long sortedFile = mustSort() || wantsToSort() ? files.after(settings.fileBytesMax()) : 0;
+    long sortedFile = mustSort() || wantsToSort() ? files.after(stepBytes()) : 0;
     long replayedFile =
         isLast ? JournalFiles.NONE : Math.min(openFile, Math.max(sortedFile, checkpointedFile));
     hasJustSorted = sortedFile > 0;
@@ -201,8 +201,24 @@ final class Sorter {
     }
   }
 
+  /// Whether bytes that no log needs take too much disk space.
+  boolean hasManyDeadBytes() {
+    return deadBytes > Math.max(2L * settings.fileBytesMax(), usage.unsortedBytes() / DEAD_SHARE);
+  }
+
   private boolean hasClosedFiles() {
     return files.oldest() < openFile();
+  }
+
+  /// A reclaim waits for a busy device several times, so one file at a time would be freed more
+  /// slowly than it is written. The reserved disk space is enough for only one.
+  private long stepBytes() {
+    return files.isBounded() || usage.lacksSpace()
+        ? settings.fileBytesMax()
+        : Math.clamp(
+            deadBytes / 2,
+            settings.fileBytesMax(),
+            settings.boundedBytesMax() + settings.fileBytesMax());
   }
 
   private boolean wantsToSort() {
@@ -222,8 +238,7 @@ final class Sorter {
     return hasClosedFiles()
         && (files.oldest() < erasedFile
             || usage.lacksSpace()
-            || deadBytes
-                > Math.max(2L * settings.fileBytesMax(), usage.unsortedBytes() / DEAD_SHARE)
+            || hasManyDeadBytes()
             || (files.isBounded()
                 && (owner.isWaiting() || files.usedBytes() >= settings.boundedBytesMax() / 2)));
   }

@@ -15,7 +15,7 @@ import java.util.List;
 /// readers together want much of a file, it is read in large chunks, and they share those through
 /// the page cache. While they want little, only their frames are read.
 final class ScatteredReads {
-  private static final int CHUNK_BYTES = 256 << 10;
+  private static final int CHUNK_BYTES = 128 << 10;
   private static final int FILES_MAX = 64;
 
   /// The page cache is trusted for this long, and readers count as active.
@@ -76,7 +76,7 @@ final class ScatteredReads {
   /// Lets the device work on several small reads at a time, which plain reads would not.
   static void readTogether(HostDisk disk, HostFile file, List<DiskFile.Piece> cold)
       throws IOException {
-    int atOnce = disk.budget.pieceBytes(Disk.Priority.BACKGROUND) / IoBudget.OPERATION_BYTES;
+    int atOnce = disk.budget.pieceBytes(IoBudget.priority()) / IoBudget.OPERATION_BYTES;
     for (int from = 0; from < cold.size(); from += atOnce) {
       List<DiskFile.Piece> some = cold.subList(from, Math.min(cold.size(), from + atOnce));
       disk.budget.spend(
