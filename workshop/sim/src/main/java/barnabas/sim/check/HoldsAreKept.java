@@ -1,22 +1,24 @@
 package barnabas.sim.check;
 
 import barnabas.client.TopicPartition;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.NavigableSet;
+import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Checks that retention deletes no record that a hold has not read. No replica begins after the
 /// highest offset that a hold has sent, and no leader deletes beyond the offset to which a hold has
 /// moved back.
 ///
-/// In a topic with transactions, a broker may pass markers and aborted records. Whether it has
-/// passed anything else is known only at the end.
+/// A broker may pass markers, aborted records and records that compaction has replaced. Whether it
+/// has passed anything else is known only at the end.
 public final class HoldsAreKept implements Checker {
   private static final String PROMISE = "retention waits for a topic's holds";
 
   private final Topics topics;
-  private final Map<TopicPartition, NavigableSet<Long>> acknowledged = new TreeMap<>();
+  private final Map<Long, SentRecord> sent = new HashMap<>();
+  private final Map<TopicPartition, NavigableMap<Long, SentRecord>> acknowledged = new TreeMap<>();
 
   public HoldsAreKept(Topics topics) {
     this.topics = topics;
@@ -50,25 +52,56 @@ public final class HoldsAreKept implements Checker {
   }
 
   static void requireUnreadable(Topics topics, HoldModel.Passed offsets) {
-    if (!topics.of(offsets.partition().topic()).hasTransactions()) {
+    TopicModel topic = topics.of(offsets.partition().topic());
+    if (!topic.hasTransactions() && !topic.compacted()) {
       throw new Violation(PROMISE, offsets.how());
     }
     topics.holds().pass(offsets);
   }
 
   @Override
+  public void sent(SentRecord record) {
+    sent.put(record.id(), record);
+  }
+
+  @Override
   public void acknowledged(SentRecord record, TopicPartition partition, long offset) {
-    acknowledged.computeIfAbsent(partition, _ -> new TreeSet<>()).add(offset);
+    acknowledged.computeIfAbsent(partition, _ -> new TreeMap<>()).put(offset, record);
+  }
+
+  @Override
+  public void restarted(String how, ClusterSnapshot before, ClusterSnapshot after) {
+    ended(after);
   }
 
   @Override
   public void ended(ClusterSnapshot inventory) {
     for (HoldModel.Passed each : topics.holds().passed()) {
-      Long first =
-          acknowledged.getOrDefault(each.partition(), new TreeSet<>()).ceiling(each.fromOffset());
-      if (first != null && first < each.toOffset()) {
-        throw new Violation(PROMISE, each.how() + ", and offset " + first + " has a record");
-      }
+      acknowledged
+          .getOrDefault(each.partition(), new TreeMap<>())
+          .subMap(each.fromOffset(), each.toOffset())
+          .forEach(
+              (offset, record) -> {
+                if (!mayBeCompacted(each.partition(), offset, record, inventory)) {
+                  throw new Violation(
+                      PROMISE, each.how() + ", and offset " + offset + " has a record");
+                }
+              });
     }
+  }
+
+  /// A tombstone may be gone only if the holds have been beyond it.
+  private boolean mayBeCompacted(
+      TopicPartition name, long offset, SentRecord record, ClusterSnapshot inventory) {
+    Stream<SentRecord> stored =
+        Stream.ofNullable(inventory.partition(name))
+            .flatMap(found -> found.values().tailMap(offset + 1).values().stream())
+            .map(sent::get);
+    Stream<SentRecord> answered =
+        acknowledged.getOrDefault(name, new TreeMap<>()).tailMap(offset + 1).values().stream();
+    return topics.of(name.topic()).compacted()
+        && ((record.tombstone() && offset < topics.holds().heldOffset(name, false))
+            || Stream.concat(stored, answered)
+                .anyMatch(later -> later != null && later.key() == record.key()));
   }
 }

@@ -82,12 +82,27 @@ public final class StateSurvivesRestart implements Checker {
     }
   }
 
-  private static void checkGroup(
+  /// A broker moves a hold past offsets without records at any time.
+  private void checkGroup(
       String how, String group, SortedMap<TopicPartition, Long> was, ClusterSnapshot after) {
     SortedMap<TopicPartition, Long> is = after.groups().get(group);
-    if (!was.equals(is)) {
-      throw differs(how, "offsets of group " + group, was, String.valueOf(is));
+    Violation differs = differs(how, "offsets of group " + group, was, String.valueOf(is));
+    if (is == null || !was.keySet().equals(is.keySet())) {
+      throw differs;
     }
+    was.forEach(
+        (name, before) -> {
+          long offset = is.getOrDefault(name, before);
+          if (offset > before && topics.holds().isHold(name.topic(), group)) {
+            String moved =
+                "%s has moved group %s from %d to %d in %s"
+                    .formatted(how, group, before, offset, name);
+            HoldsAreKept.requireUnreadable(
+                topics, new HoldModel.Passed(name, before, offset, moved));
+          } else if (offset != before) {
+            throw differs;
+          }
+        });
   }
 
   private static Violation differs(String how, String what, Object before, Object after) {

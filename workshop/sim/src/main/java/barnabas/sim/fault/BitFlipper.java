@@ -28,9 +28,11 @@ final class BitFlipper {
 
   static final Pattern JOURNAL_FILES = Pattern.compile("journal/\\d+");
 
+  private static final Pattern EXTENTS = Pattern.compile("[^/]{22}\\.\\d+/\\d+\\.extents");
+
   /// The files without which unsorted records can't be found.
   private static final Pattern JOURNAL_PARTS =
-      Pattern.compile("journal\\.ring|journal/\\d+|[^/]{22}\\.\\d+/\\d+\\.extents");
+      Pattern.compile("journal\\.ring|" + JOURNAL_FILES + "|" + EXTENTS);
 
   private static final int RECENT_GROUPS = 8;
 
@@ -55,12 +57,16 @@ final class BitFlipper {
   }
 
   /// Deletes the journal's headers, one of its files or a segment's extents, or flips a bit in one
-  /// of its last groups.
+  /// of its last groups or in an extent.
   ///
   /// @return false if there was nothing to damage
   boolean damageJournal(Event.JournalDamage damage) {
     if (damage == Event.JournalDamage.WHOLE_FILE) {
       return loseOneOf(files(JOURNAL_PARTS));
+    }
+    if (damage == Event.JournalDamage.EXTENT) {
+      flipAnywhere(EXTENTS, 1);
+      return !files(EXTENTS).isEmpty();
     }
     List<JournalCopies.Group> groups =
         files(JOURNAL_FILES).stream()

@@ -457,6 +457,7 @@ public sealed interface Event {
   enum JournalDamage {
     RECENT_GROUP,
     LAST_GROUP,
+    EXTENT,
     WHOLE_FILE
   }
 }
