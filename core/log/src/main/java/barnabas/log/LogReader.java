@@ -39,9 +39,6 @@ final class LogReader {
   /// An upload reads on, and each sorting takes a sync.
   private static final int UPLOAD_AHEAD_BYTES = 8 << 20;
 
-  /// The readers of 1,000 partitions then share 256 MiB of the journal in the page cache.
-  private static final int UNSORTED_BYTES_MAX = 256 << 10;
-
   private static final Payload NOTHING = Payload.of(ByteBuffer.allocate(0));
 
   private final LogState state;
@@ -174,16 +171,16 @@ final class LogReader {
       ReadPlan.Request wanted,
       Consumer<ReadResult> result,
       int rounds) {
+    SegmentTail tail = requireNonNull(segment.tail());
     var shorter =
         new ReadPlan.Request(
             wanted.offset(),
-            Math.min(wanted.maxBytes(), UNSORTED_BYTES_MAX),
+            Math.min(wanted.maxBytes(), environment.cache().loadBytesMax(tail)),
             whole.nextOffset(),
             true,
             wanted.purpose());
     ReadPlan.Range range =
         ReadPlan.of(segment, shorter) instanceof ReadPlan.Range some ? some : whole;
-    SegmentTail tail = requireNonNull(segment.tail());
     int from = range.position();
     int to = from + range.size();
     int cachedFrom = Math.clamp(tail.start(), from, to);

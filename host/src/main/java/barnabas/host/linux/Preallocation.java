@@ -21,7 +21,7 @@ final class Preallocation {
   private static final Logger LOG = LoggerFactory.getLogger(Preallocation.class);
 
   /// Others, such as ZFS, may report success without taking the space.
-  private static final Set<String> TYPES = Set.of("ext4", "xfs");
+  private static final Set<String> TYPES = Set.of("ext4", "xfs", "btrfs", "overlay", "tmpfs");
 
   private static final int O_WRONLY = 1;
 

@@ -5,6 +5,7 @@ import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogTasks;
 import barnabas.log.file.SegmentFile;
+import barnabas.log.file.UnreadableFrameException;
 import barnabas.wire.Reader;
 import barnabas.world.DiskFile;
 import barnabas.world.FileSlice;
@@ -58,6 +59,7 @@ record Flush(
   /// @param cached the last bytes, as far as they are in memory
   /// @param indexed the end of the stored extents; negative if the segment has no index
   /// @param uncached whether the write bypasses the page cache
+  /// @param skipsUnreadable whether frames on bad sectors are given up
   record Sort(
       int position,
       int end,
@@ -67,7 +69,8 @@ record Flush(
       ByteBuffer entries,
       PinnedRange cached,
       int indexed,
-      boolean uncached)
+      boolean uncached,
+      boolean skipsUnreadable)
       implements Step {
     @Override
     public int size() {
@@ -90,12 +93,16 @@ record Flush(
 
   /// @param end the position that the flush has reached, also after a `lack`
   /// @param nextFile the journal's file with the stored extent after that
-  /// @param lack the lack of space or descriptors that has ended the flush early, if any
+  /// @param lack what has ended the flush early, if anything: a lack of space or descriptors, or an
+  ///   unreadable frame
   record Result(
       Flush flush, int end, long nextFile, boolean hasMissedBytes, @Nullable IOException lack) {
     /// Whether the same flush should run again, with more disk space.
     boolean isRepeatable() {
-      return lack != null && !ResourceExhaustion.ofFiles(lack) && end == flush.step.position();
+      return lack != null
+          && ResourceExhaustion.causedBy(lack)
+          && !ResourceExhaustion.ofFiles(lack)
+          && end == flush.step.position();
     }
 
     /// Whether the file has got all bytes of the stored extents.
@@ -262,7 +269,7 @@ record Flush(
       }
       return result;
     } catch (IOException cause) {
-      if (!ResourceExhaustion.causedBy(cause)) {
+      if (!ResourceExhaustion.causedBy(cause) && !(cause instanceof UnreadableFrameException)) {
         throw cause;
       }
       if (file != null) {
@@ -301,6 +308,9 @@ record Flush(
     Result result = new Result(this, sort.end, JournalFiles.NONE, false, null);
     if (sort.cached.position() > sort.position || sort.indexed > sort.position) {
       try (SegmentFile segment = SegmentFile.of(folder, log, base, file, sort.entries)) {
+        if (sort.skipsUnreadable) {
+          segment.skipUnreadableFrames();
+        }
         int end = Math.clamp(segment.endBefore(sort.beforeFile), sort.end, sort.endMax);
         int uncachedEnd = end > sort.end ? end : sort.cached.position();
         segment.read(sort.position, uncachedEnd - sort.position, out::copy);

@@ -7,6 +7,7 @@ import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.SegmentExtent;
+import barnabas.log.file.UnreadableFrameException;
 import barnabas.world.DiskFile;
 import barnabas.world.FileSlice;
 import barnabas.world.Folder;
@@ -18,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The bytes of a segment that its file lacks, and its newest ones in the [WriteCache]. Owned by
 /// the cache's loop.
@@ -35,7 +38,12 @@ import org.jspecify.annotations.Nullable;
 /// descriptor][#dropFile] is flushed *by name*: the flush opens the file, writes, syncs and closes
 /// it.
 public final class SegmentTail {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentTail.class);
+
   private static final long PAUSE_TICK_MS = 500;
+
+  /// A frame is given up after so many attempts, which take ten seconds: an error may pass.
+  private static final int FAILED_READS_MAX = 20;
 
   private final WriteCache cache;
   private final LogId log;
@@ -99,6 +107,7 @@ public final class SegmentTail {
   private @Nullable Flush flushing;
   private boolean paused;
   private int pauseTicks;
+  private int failedReads;
   private boolean stalled;
   private boolean closed;
 
@@ -513,7 +522,8 @@ public final class SegmentTail {
         entries(flushed, cachedFrom),
         pin(cachedFrom, to, true),
         hasIndex ? indexed : -1,
-        isUncached && !owner.wantsPageCache(cachedFrom == flushed && to == end));
+        isUncached && !owner.wantsPageCache(cachedFrom == flushed && to == end),
+        failedReads >= FAILED_READS_MAX);
   }
 
   /// Ends a flush that has succeeded.
@@ -544,6 +554,7 @@ public final class SegmentTail {
   private void sorted(Flush.Result result) {
     Invariant.equal(
         result.flush().step().position(), flushed, "a flush must continue the file", this);
+    failedReads = 0;
     int size = result.end() - flushed;
     flushed = result.end();
     storedFile = result.nextFile() == JournalFiles.NONE ? storedFile : result.nextFile();
@@ -554,7 +565,7 @@ public final class SegmentTail {
     }
   }
 
-  /// Ends a flush that has lacked disk space or file descriptors. [#resume] must follow.
+  /// Ends a flush that has lacked disk space, file descriptors or a frame. [#resume] must follow.
   void notFlushed(Flush.Result result, IOException lack) {
     endFlush();
     paused = true;
@@ -566,7 +577,12 @@ public final class SegmentTail {
       sorted(result);
       fileSynced = flushed;
     }
-    if (ResourceExhaustion.ofFiles(lack)) {
+    if (lack instanceof UnreadableFrameException) {
+      if (failedReads++ == 0) {
+        LOG.warn("{}: sorting is retried: {}", log, lack.getMessage());
+      }
+      return;
+    } else if (ResourceExhaustion.ofFiles(lack)) {
       owner.lacksFiles(lack);
       return;
     }

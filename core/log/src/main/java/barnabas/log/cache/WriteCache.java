@@ -35,6 +35,14 @@ public final class WriteCache {
   /// The reserve grows ahead of need by at most this part of the cache.
   private static final int AHEAD_SHARE = 8;
 
+  /// The readers of many logs share so much of the journal in the page cache.
+  private static final long SHARED_BYTES = 256 << 20;
+
+  /// One read of the journal takes at most this part of the cache, unless that is very small.
+  private static final int LOAD_SHARE = 16;
+
+  private static final int LOAD_BYTES_MIN = 256 << 10;
+
   /// Without readers, a busy journal uses this part of the cache.
   private static final int UNREAD_SHARE = 8;
 
@@ -164,6 +172,14 @@ public final class WriteCache {
   /// that wait for the disk are no slow clients.
   public boolean isPinnedForLong() {
     return loads == 0 && loop.nanos() - unpinnedNanos >= PINNED_NANOS;
+  }
+
+  /// The limit on one read of a tail's unsorted bytes: about those in [#SHARED_BYTES] of the
+  /// journal.
+  public int loadBytesMax(SegmentTail tail) {
+    double share = (double) tail.unsortedBytes() / Math.max(1, dirtyBytes);
+    long bytes = Math.min((long) (share * SHARED_BYTES), settings.bytesMax() / LOAD_SHARE);
+    return (int) Math.max(bytes, LOAD_BYTES_MIN);
   }
 
   /// Memory for a response that a disk task reads. [#loaded] must follow.

@@ -1,6 +1,7 @@
 package barnabas.log.file;
 
 import barnabas.log.file.ExtentIndex.Extent;
+import barnabas.wire.Reader;
 import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
@@ -8,19 +9,25 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Reads one segment's frames from the journal's files, and checks them. For use inside a disk
 /// task.
 ///
 /// A file may be freed and used again at any time, once its frames are sorted. A frame's header
-/// names its log and its place, and has a checksum of its bytes, so no other bytes pass for it. The
-/// journal's direct writes drop the pages that they overlap from the page cache.
+/// names its log and its place, and has a checksum of its bytes, so no other bytes pass for it.
 final class FrameReader {
+  private static final Logger LOG = LoggerFactory.getLogger(FrameReader.class);
+
   private final Folder folder;
   private final LogId log;
   private final long segmentBase;
   private final CRC32C crc = new CRC32C();
   private ByteBuffer scratch = ByteBuffer.allocate(0);
+
+  /// Whether an [UnreadableFrameException] counts as a missing frame.
+  boolean skipsUnreadable;
 
   FrameReader(Folder folder, LogId log, long segmentBase) {
     this.folder = folder;
@@ -39,28 +46,31 @@ final class FrameReader {
 
   /// Reads frames that lie in one file.
   void read(List<Wanted> frames, Visitor visitor) throws IOException {
-    DiskFile file = folder.openIfExists(JournalFiles.path(frames.getFirst().extent.file()));
+    String path = JournalFiles.path(frames.getFirst().extent.file());
+    List<DiskFile.Piece> pieces = piecesOf(frames);
+    DiskFile file = folder.openIfExists(path);
     if (file == null) {
       return;
     }
     try {
-      List<DiskFile.Piece> pieces = piecesOf(frames);
       file.read(pieces);
-      for (int i = 0; i < frames.size(); i++) {
-        Extent extent = frames.get(i).extent;
-        ByteBuffer bytes = pieces.get(i).target().flip();
-        if (!isIntact(bytes, extent)) {
-          bytes = readAgain(file, extent);
-          if (!isIntact(bytes, extent)) {
-            continue;
-          }
-        }
-        // A truncation may have shortened the extent.
-        int position = FrameHeader.read(bytes, 0).position();
-        visitor.frame(position, bytes.slice(FrameHeader.BYTES, extent.end() - position));
-      }
+    } catch (IOException cause) {
+      LOG.debug("{}: reading the frames one by one: {}", path, cause.getMessage());
     } finally {
       file.close();
+    }
+    for (int i = 0; i < frames.size(); i++) {
+      Extent extent = frames.get(i).extent;
+      ByteBuffer bytes = pieces.get(i).target().flip();
+      if (!isIntact(bytes, extent)) {
+        bytes = readAgain(path, extent);
+        if (!isIntact(bytes, extent)) {
+          continue;
+        }
+      }
+      // A truncation may have shortened the extent.
+      int position = FrameHeader.read(bytes, 0).position();
+      visitor.frame(position, bytes.slice(FrameHeader.BYTES, extent.end() - position));
     }
   }
 
@@ -79,14 +89,34 @@ final class FrameReader {
     return pieces;
   }
 
-  private ByteBuffer readAgain(DiskFile file, Extent extent) throws IOException {
-    ByteBuffer header = read(file, extent, 0);
-    return isOf(header, extent) ? read(file, extent, FrameHeader.read(header, 0).length()) : header;
+  /// Reads from the device. The page cache may be stale, since the journal's writes bypass it, and
+  /// an error may have been that of another log's sector.
+  private ByteBuffer readAgain(String path, Extent extent) throws IOException {
+    DiskFile file = folder.openIfExists(path);
+    if (file == null) {
+      return Reader.NO_BYTES;
+    }
+    int position = JournalFiles.position(extent.address());
+    try {
+      ByteBuffer header = read(file, position, 0);
+      return isOf(header, extent)
+          ? read(file, position, FrameHeader.read(header, 0).length())
+          : header;
+    } catch (IOException cause) {
+      // This fails too if the whole device does.
+      read(file, position < file.size() / 2 ? file.size() - FrameHeader.BYTES : 0, 0);
+      if (skipsUnreadable) {
+        return Reader.NO_BYTES;
+      }
+      throw new UnreadableFrameException(path, position, cause);
+    } finally {
+      file.close();
+    }
   }
 
-  private static ByteBuffer read(DiskFile file, Extent extent, int length) throws IOException {
+  private static ByteBuffer read(DiskFile file, long position, int length) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(FrameHeader.BYTES + length);
-    file.read(List.of(new DiskFile.Piece(JournalFiles.position(extent.address()), bytes)));
+    file.readUncached(position, bytes);
     return bytes.flip();
   }
 

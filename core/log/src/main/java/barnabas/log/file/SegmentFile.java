@@ -134,6 +134,11 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
     }
   }
 
+  /// Makes later reads return zeros in place of an [UnreadableFrameException].
+  public void skipUnreadableFrames() {
+    frames.skipsUnreadable = true;
+  }
+
   /// Whether a read has returned zeros in place of bytes that are damaged in the journal.
   public boolean hasMissedBytes() {
     return hasMissedBytes;

@@ -303,7 +303,13 @@ final class FileChain {
       prepare(
           new File(nextNumber++, old.size, old.oldestMs),
           (folder, path) -> {
-            folder.rename(JournalFiles.path(old.number), path);
+            try {
+              folder.rename(JournalFiles.path(old.number), path);
+            } catch (IOException cause) {
+              LogTasks.full(cause);
+              LogTasks.deleteIfThere(folder, JournalFiles.path(old.number));
+              throw cause;
+            }
             return folder.openDurable(path);
           });
     } else if (isDue && mayGrow) {
@@ -436,6 +442,8 @@ final class FileChain {
             cause -> {
               if (!ResourceExhaustion.causedBy(cause)) {
                 owner.failed(cause);
+              } else if (!isClosed) {
+                loop.after(RETRY_MS, () -> delete(files));
               }
             }));
   }

@@ -34,7 +34,13 @@ final class StoredFiles implements GroupSource {
       openNumber = JournalFiles.number(position);
       open = folder.openIfExists(JournalFiles.path(openNumber));
     }
-    return open == null ? 0 : open.read(JournalFiles.position(position), target);
+    try {
+      return open == null ? 0 : open.read(JournalFiles.position(position), target);
+    } catch (IOException cause) {
+      throw new IOException(
+          "cannot replay the journal from %s: %s".formatted(place(position), cause.getMessage()),
+          cause);
+    }
   }
 
   @Override

@@ -1,8 +1,11 @@
 package barnabas.log.directory;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.log.ReadResult;
 import barnabas.log.cache.CacheSettings;
+import barnabas.log.journal.JournalRig;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.DiskFaults.Kind;
 import barnabas.sim.ports.Mutant;
@@ -83,6 +86,37 @@ final class SortingFaultsTest {
 
       assertSurviveAPowerCut(w, RECORDS);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBadSectorCostsOnlyItsOwnRecordAndAPassingErrorNone(boolean passes) throws IOException {
+    LogWorld w = withBacklog(1);
+    w.journal = w.journal.withBusyShare(2);
+    w.restart();
+    String file = JournalRig.journalFiles(w.medium()).getFirst();
+    int bad = ISO_8859_1.decode(w.medium().bytes(file)).toString().indexOf("7:xxx");
+    int[] failures = {0};
+    w.medium()
+        .faults(
+            each ->
+                each.kind() == Kind.READ
+                        && each.path().equals(file)
+                        && each.position() <= bad
+                        && bad < each.position() + each.length()
+                        && (!passes || failures[0]++ < 10)
+                    ? DiskFaults.Fault.broken()
+                    : DiskFaults.Fault.NONE);
+
+    w.world.runFor(100_000);
+
+    assertThat(CrashCycle.files(w.medium())).noneMatch(path -> path.endsWith(".extents"));
+    assertThat(
+            IntStream.range(0, RECORDS)
+                .filter(
+                    offset ->
+                        w.read(offset, 1, Long.MAX_VALUE, true) instanceof ReadResult.Refused))
+        .isEqualTo(passes ? List.of() : List.of(7));
   }
 
   @Test

@@ -227,8 +227,7 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
 
   @Override
   public int readUncached(long position, ByteBuffer target) throws IOException {
-    int size = target.remaining();
-    boolean cached = size < UNCACHED_BYTES_MIN || isWarm(position, size);
+    boolean cached = isWarm(position, target.remaining());
     try (FileChannel direct = cached ? null : reopenDirect(StandardOpenOption.READ)) {
       return direct == null
           ? read(position, target)

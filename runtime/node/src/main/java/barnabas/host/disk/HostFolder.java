@@ -88,7 +88,7 @@ public final class HostFolder implements Folder {
     return disk.file(path, openPastCache(resolve(path)), true);
   }
 
-  /// Some file systems (tmpfs, some network ones) lack O_DIRECT, and some need larger sectors. A
+  /// Some file systems (such as some network ones) lack O_DIRECT, and some need larger sectors. A
   /// test read detects both cases. Asking Java for the block size would not do: Java looks it up in
   /// the mount table, which is unavailable in a chroot.
   private FileChannel openPastCache(Path file) throws IOException {
@@ -103,6 +103,10 @@ public final class HostFolder implements Folder {
         throw e;
       }
     } catch (IOException | UnsupportedOperationException e) {
+      if (directIo) {
+        // The error will pass, and writes that overlap must be direct.
+        throw e;
+      }
       LOG.info("{} is written without O_DIRECT: {}", file, e.getMessage());
     }
     return FileChannel.open(file, DURABLE);
