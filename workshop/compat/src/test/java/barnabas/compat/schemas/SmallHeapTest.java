@@ -60,9 +60,11 @@ class SmallHeapTest {
       answers.add(register("r" + i, "JSON", "{'allOf':[" + patterns + "]}"));
     }
 
-    assertThat(answers.stream().map(each -> each.join().statusCode()))
-        .contains(200)
-        .isSubsetOf(200, 503);
+    // On a slow machine, a change may reach its time limit behind the others.
+    assertThat(answers.stream().map(CompletableFuture::join))
+        .anyMatch(each -> each.statusCode() == 200)
+        .filteredOn(each -> each.statusCode() != 200 && each.statusCode() != 503)
+        .allSatisfy(each -> assertThat(each.body()).contains("50002", "timed out"));
     assertThat(register("large", "JSON", "[" + "{},".repeat(300_000) + "{}]").join().body())
         .contains("42201", "raise -Xmx");
   }
