@@ -96,6 +96,9 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
     /// Bytes cannot be written to their file until the disk has space again.
     void stalled();
 
+    /// Some stored batches between two offsets are damaged.
+    void damaged(long fromOffset, long toOffset);
+
     /// The disk had no space for `append`. It and all later appends are dropped from the queue.
     void diskFull(Append append, IOException cause);
   }
@@ -328,9 +331,13 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
   }
 
   @Override
-  public void missedBytes(long segmentBase) {
+  public void missedBytes(long segmentBase, int from, int to) {
     LOG.error("{}: batches of segment {} are damaged in the journal", state.name(), segmentBase);
-    segments.holding(segmentBase).markUnverified(segmentBase, offsets.written());
+    Segment segment = segments.holding(segmentBase);
+    segment.markUnverified(segmentBase, offsets.written());
+    listener.damaged(
+        segment.blockOffsetAt(from),
+        segment.isOpen() ? segment.blockOffsetAt(to - 1) + 1 : segment.nextOffset());
   }
 
   @Override

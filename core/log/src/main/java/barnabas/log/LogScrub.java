@@ -5,6 +5,7 @@ import barnabas.log.file.BlockCheck;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
+import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.util.List;
@@ -72,6 +73,17 @@ public final class LogScrub {
             openedNanos = segment.usedNanos();
           }
           check(segment, read);
+        });
+  }
+
+  /// Scrubs the blocks with a range of offsets at once.
+  void all(long fromOffset, long toOffset, Loop loop) {
+    offset = Math.max(fromOffset, state.offsets().start());
+    piece(
+        read -> {
+          if (!read.ended() && offset < toOffset) {
+            loop.post(() -> all(offset, toOffset, loop));
+          }
         });
   }
 

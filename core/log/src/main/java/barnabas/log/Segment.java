@@ -328,6 +328,15 @@ public final class Segment implements JournalEntry.Target, SegmentIndex {
     readBlocks.put(opening, check);
   }
 
+  /// The first offset of the block that has a position. A closed segment counts as one block.
+  long blockOffsetAt(int position) {
+    int block = 0;
+    while (isOpen() && block < table().count() && table().end(block) <= position) {
+      block++;
+    }
+    return block == 0 ? baseOffset : baseOffset + table().nextDelta(block - 1);
+  }
+
   /// Indexes a batch. A reader that has fallen behind may continue in the middle of any block, so a
   /// segment with readers caches the positions of the blocks that it closes.
   void index(BatchHeader batch) {

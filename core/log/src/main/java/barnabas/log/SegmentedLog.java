@@ -9,6 +9,7 @@ import barnabas.log.recovery.RecoveredLog;
 import barnabas.log.retention.Hold;
 import barnabas.log.retention.SegmentRetentionInfo;
 import barnabas.wire.Refusal;
+import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.util.List;
@@ -277,6 +278,12 @@ public final class SegmentedLog extends LogContent {
     @Override
     public void flushed() {
       snapshots.advance();
+    }
+
+    @Override
+    public void damaged(long fromOffset, long toOffset) {
+      Loop loop = environment.loop();
+      loop.post(() -> scrub().all(fromOffset, toOffset, loop));
     }
 
     @Override

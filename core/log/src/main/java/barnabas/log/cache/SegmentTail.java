@@ -153,8 +153,9 @@ public final class SegmentTail {
     /// A flush has completed.
     void flushed();
 
-    /// A flush has written zeros in place of bytes that are damaged in the journal.
-    void missedBytes(long segmentBase);
+    /// A flush has written zeros in place of bytes that are damaged in the journal, somewhere
+    /// between two positions.
+    void missedBytes(long segmentBase, int from, int to);
 
     /// A flush found the disk full even without its reserve. It is retried until it succeeds.
     void stalled();
@@ -561,7 +562,7 @@ public final class SegmentTail {
     cache.cleaned(this, size, true);
     holdUnflushed();
     if (result.hasMissedBytes()) {
-      owner.missedBytes(base);
+      owner.missedBytes(base, flushed - size, flushed);
     }
   }
 

@@ -221,7 +221,8 @@ public final class WriteCache {
 
   /// Takes disk space that has become free for the reserve, and evicts what was sorted.
   public void reclaimed() {
-    if (lacksSpace()) {
+    // After a start, there may be a backlog before the first append.
+    if (lacksSpace() || (dirtyBytes > 0 && neededBytes(0) > reserve.usableBytes())) {
       growReserve(neededBytes(0));
     }
     evictSorted();

@@ -57,6 +57,10 @@ final class FileChain {
   /// The bytes of the last file's long groups, less those of its short ones.
   private long longExcessBytes;
 
+  /// The size of freed files that an erasure has kept from being used again. A bounded journal may
+  /// replace them, or appends would wait until the whole backlog is sorted.
+  private long erasedBytes;
+
   /// The journal's part.
   interface Owner {
     /// Whether the journal may be as large as the disk allows.
@@ -237,6 +241,8 @@ final class FileChain {
       File file = used.remove();
       Invariant.check(file != current, "the current file must not be freed", number);
       usedBytes -= file.size;
+      erasedBytes =
+          Math.min(erasedBytes + (file.isErased ? file.size : 0), settings.fileBytesMax());
       boolean isReusable =
           !lacksSpace
               && !file.isErased
@@ -296,6 +302,7 @@ final class FileChain {
     boolean mayGrow =
         !isBounded()
             || lacksSpace
+            || erasedBytes > 0
             || usedBytes + settings.fileBytesMin()
                 <= Math.max(settings.boundedBytesMax(), 2L * settings.fileBytesMin());
     if (!toRecycle.isEmpty()) {
@@ -313,6 +320,7 @@ final class FileChain {
             return folder.openDurable(path);
           });
     } else if (isDue && mayGrow) {
+      erasedBytes = Math.max(0, erasedBytes - settings.fileBytesMin());
       boolean isFilled = longExcessBytes <= 0;
       int size =
           isFilled || isBounded()

@@ -88,6 +88,14 @@ public final class JournalReplay {
     }
     var replay = new JournalReplay(folder, folder.openDurable(JournalFormat.FILE), settings);
     JournalHeader head = replay.head;
+    if (!head.isOfRing()
+        && head.oldestFile() < JournalFiles.number(head.startPosition())
+        && !folder.exists(JournalFiles.FOLDER)) {
+      replay.file.close();
+      throw new IOException(
+          "the folder '%s' is missing, which has the only copy here of the records that are not sorted. Put it back, or create an empty one to give them up"
+              .formatted(JournalFiles.FOLDER));
+    }
     if (!head.isOfRing() && !head.clean()) {
       // Its last write may have failed, and the deletions rely on it.
       head.write(replay.file, Folder.alignedBuffer(Folder.SECTOR_BYTES));

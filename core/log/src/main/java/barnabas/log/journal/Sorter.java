@@ -340,27 +340,29 @@ final class Sorter {
     files.close();
     long end = files.position();
     long oldest = Math.clamp(neededFile, head.oldestFile(), JournalFiles.number(end));
-    boolean leavesRing = !isFinalized && neededFile == JournalFiles.NONE;
     store(
         head.next(oldest, writes.nextGroup(), end, true, isFinalized),
         () ->
             disk.run(
                 loop,
                 Lanes.RESERVE,
-                folder -> cleanUp(folder, leavesRing),
+                folder -> cleanUp(folder, neededFile == JournalFiles.NONE),
                 Outcome.of(_ -> owner.stopped(true), owner::failed)));
   }
 
   /// Runs in a disk task, after the journal's last change.
-  private boolean cleanUp(Folder folder, boolean leavesRing) throws IOException {
+  private boolean cleanUp(Folder folder, boolean isSorted) throws IOException {
     try {
-      LogTasks.deleteIfThere(folder, LogFiles.RESERVE);
+      // The next start may find the disk full, and needs this space to sort a backlog.
+      if (isSorted) {
+        LogTasks.deleteIfThere(folder, LogFiles.RESERVE);
+      }
       for (long number : JournalFiles.list(folder)) {
         if (number < head.oldestFile() || JournalFiles.start(number) >= head.startPosition()) {
           LogTasks.deleteIfThere(folder, JournalFiles.path(number));
         }
       }
-      if (leavesRing) {
+      if (isSorted && !head.finalized()) {
         LogTasks.deleteIfThere(folder, JournalFiles.FOLDER);
         RingFormat.create(
             folder,

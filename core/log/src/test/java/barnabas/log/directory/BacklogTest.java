@@ -2,6 +2,7 @@ package barnabas.log.directory;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
@@ -125,6 +126,45 @@ final class BacklogTest {
     }
 
     assertAllRecords(count + 500);
+  }
+
+  @Test
+  void aDiskThatHasFilledUpDuringAStopFreesItselfToo() throws IOException {
+    appendToBoth(1_000);
+    w.exit();
+    w.fillDisk();
+    w.start();
+    w.open(LogWorld.LOG);
+
+    delete(OTHER);
+    w.world.runFor(10_000);
+
+    for (int i = 0; i < 500; i++) {
+      w.appendSynced(LogWorld.value(1_000 + i, VALUE_BYTES));
+    }
+    assertAllRecords(1_500);
+  }
+
+  @Test
+  void aStartWithoutTheJournalsFolderIsRefusedUntilThatIsBack() {
+    appendToBoth(200);
+    w.exit();
+    w.onDisk(
+        folder -> {
+          folder.rename("journal", "aside");
+          return true;
+        });
+
+    assertThatThrownBy(w::start).hasStackTraceContaining("the folder 'journal' is missing");
+
+    w.onDisk(
+        folder -> {
+          folder.rename("aside", "journal");
+          return true;
+        });
+    w.start();
+    w.open(LogWorld.LOG);
+    assertAllRecords(200);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.ReadResult;
 import barnabas.log.cache.CacheSettings;
+import barnabas.log.file.Damage;
 import barnabas.log.journal.JournalRig;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.DiskFaults.Kind;
@@ -111,6 +112,9 @@ final class SortingFaultsTest {
     w.world.runFor(100_000);
 
     assertThat(CrashCycle.files(w.medium())).noneMatch(path -> path.endsWith(".extents"));
+    assertThat(w.log.damages())
+        .extracting(Damage::fromOffset)
+        .isEqualTo(passes ? List.of() : List.of(7L));
     assertThat(
             IntStream.range(0, RECORDS)
                 .filter(

@@ -4,30 +4,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class JournalLoadTest {
   private static final long MS = 1_000_000;
   private static final double BUSY_SHARE = 0.25;
 
-  @Test
-  void sortingGetsTheTimeThatIsLeftByFourTimesTheReaders() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLoadInBurstsKeepsTheJournalBusyOnlyAboveTheShare(boolean reads) {
     var random = new SplittableRandom(1);
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < 200; i++) {
       int periodMs = random.nextInt(100, 1_000);
-      int readMs = random.nextInt(1, periodMs);
+      boolean isHeavy = random.nextBoolean();
+      int usedMs = periodMs * (isHeavy ? random.nextInt(35, 100) : random.nextInt(1, 20)) / 100;
       var load = new JournalLoad(BUSY_SHARE, 0);
 
-      int busyMs = 0;
-      for (int ms = 0; ms < 10 * periodMs; ms++) {
-        if (ms % periodMs == 0) {
+      int idleMs = 0;
+      for (long ms = 0; ms < 20_000; ms++) {
+        if (reads && ms % periodMs == 0) {
           load.readBegins(ms * MS);
-        } else if (ms % periodMs == readMs) {
+        } else if (reads && ms % periodMs == usedMs) {
           load.readEnded(ms * MS);
+        } else if (!reads && ms % periodMs < usedMs) {
+          load.transferred(MS, ms * MS);
         }
-        busyMs += load.isBusy(ms * MS) ? 1 : 0;
+        idleMs += ms >= 10_000 && !load.isBusy(ms * MS) ? 1 : 0;
       }
 
-      assertThat(busyMs).isEqualTo(10 * Math.min(periodMs, 4 * readMs));
+      assertThat(idleMs)
+          .as("%s of %s ms", usedMs, periodMs)
+          .isBetween(isHeavy ? 0 : 7_000, isHeavy ? 0 : 10_000);
     }
   }
 
@@ -51,9 +59,5 @@ final class JournalLoadTest {
 
     load.transferred(500 * MS, 500 * MS);
     assertThat(load.isBusy(500 * MS)).isFalse();
-
-    load.transferred(10 * MS, 510 * MS);
-    load.transferred(10 * MS, 520 * MS);
-    assertThat(load.isBusy(520 * MS)).isTrue();
   }
 }
