@@ -22,13 +22,23 @@ public final class HoldModel {
   private final Map<String, Map<String, Map<Integer, Commits>>> holds = new TreeMap<>();
 
   private final Map<TopicPartition, Long> highestStarts = new TreeMap<>();
-  private final List<Passed> passed = new ArrayList<>();
+  private final List<Pass> passed = new ArrayList<>();
+  private long lastSentId = -1;
   private Runnable observeReplicas = () -> {};
   private boolean mayHaveLostCommits;
 
   /// Offsets that a broker has deleted or skipped although a hold had not read them. They must have
   /// no record that a consumer could read.
   record Passed(TopicPartition partition, long fromOffset, long toOffset, String how) {}
+
+  /// What had happened when offsets were passed.
+  ///
+  /// @param heldOffset the highest offset that all holds had reached
+  record Pass(Passed offsets, long lastSentId, long heldOffset) {}
+
+  public void sent(SentRecord record) {
+    lastSentId = Math.max(lastSentId, record.id());
+  }
 
   public void add(String topic, String group) {
     holds.computeIfAbsent(topic, _ -> new TreeMap<>()).put(group, new TreeMap<>());
@@ -91,10 +101,10 @@ public final class HoldModel {
   }
 
   void pass(Passed offsets) {
-    passed.add(offsets);
+    passed.add(new Pass(offsets, lastSentId, heldOffset(offsets.partition, false)));
   }
 
-  List<Passed> passed() {
+  List<Pass> passed() {
     return passed;
   }
 

@@ -76,13 +76,14 @@ public final class HoldsAreKept implements Checker {
 
   @Override
   public void ended(ClusterSnapshot inventory) {
-    for (HoldModel.Passed each : topics.holds().passed()) {
+    for (HoldModel.Pass pass : topics.holds().passed()) {
+      HoldModel.Passed each = pass.offsets();
       acknowledged
           .getOrDefault(each.partition(), new TreeMap<>())
           .subMap(each.fromOffset(), each.toOffset())
           .forEach(
               (offset, record) -> {
-                if (!mayBeCompacted(each.partition(), offset, record, inventory)) {
+                if (!mayBeCompacted(pass, offset, record, inventory)) {
                   throw new Violation(
                       PROMISE, each.how() + ", and offset " + offset + " has a record");
                 }
@@ -90,9 +91,11 @@ public final class HoldsAreKept implements Checker {
     }
   }
 
-  /// A tombstone may be gone only if the holds have been beyond it.
+  /// Whether a later record with its key had been sent. A tombstone may also be gone if the holds
+  /// had been beyond it.
   private boolean mayBeCompacted(
-      TopicPartition name, long offset, SentRecord record, ClusterSnapshot inventory) {
+      HoldModel.Pass pass, long offset, SentRecord record, ClusterSnapshot inventory) {
+    TopicPartition name = pass.offsets().partition();
     Stream<SentRecord> stored =
         Stream.ofNullable(inventory.partition(name))
             .flatMap(found -> found.values().tailMap(offset + 1).values().stream())
@@ -100,8 +103,12 @@ public final class HoldsAreKept implements Checker {
     Stream<SentRecord> answered =
         acknowledged.getOrDefault(name, new TreeMap<>()).tailMap(offset + 1).values().stream();
     return topics.of(name.topic()).compacted()
-        && ((record.tombstone() && offset < topics.holds().heldOffset(name, false))
+        && ((record.tombstone() && offset < pass.heldOffset())
             || Stream.concat(stored, answered)
-                .anyMatch(later -> later != null && later.key() == record.key()));
+                .anyMatch(
+                    later ->
+                        later != null
+                            && later.id() <= pass.lastSentId()
+                            && later.key() == record.key()));
   }
 }

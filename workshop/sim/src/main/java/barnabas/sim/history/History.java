@@ -52,6 +52,7 @@ public final class History {
   public SentRecord send(String session, boolean idempotent, String topic) {
     SentRecord record = made(session, idempotent, topic);
     sent.add(record);
+    topics.holds().sent(record);
     checkers.forEach(checker -> checker.sent(record));
     return record;
   }
