@@ -1,14 +1,17 @@
 package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import barnabas.log.directory.FoundLog;
 import barnabas.log.recovery.Loss;
 import barnabas.metadata.command.ElectLeaders;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.sim.ports.SimMedium;
+import barnabas.sim.ports.SimNode;
 import barnabas.wire.Problem;
 import barnabas.wire.ProblemKind;
+import barnabas.world.Outcome;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -168,12 +171,26 @@ record DamagedNode(
     }
     String file = kind.split("/", -1)[0];
     assertThat(refusal).contains(file);
-    assertThat(file).isIn("metadata", "journal.ring", "barnabas.identity");
+    assertThat(file).isIn("metadata", "journal", "journal.ring", "barnabas.identity");
     nodes.kill(1);
     SimMedium disk = nodes.machine(1).medium(directory);
     if (file.equals("barnabas.identity")) {
       assertThat(refusal).contains("empty this log directory");
       disk.become(SimMedium.Image.EMPTY);
+    } else if (file.equals("journal")) {
+      assertThat(refusal).contains("create an empty one");
+      SimNode machine = nodes.machine(1);
+      machine
+          .disk(directory)
+          .run(
+              machine.loop("operator"),
+              0,
+              folder -> {
+                folder.makeFolders(file);
+                return file;
+              },
+              Outcome.of(_ -> {}, cause -> fail(cause)));
+      nodes.world.runFor(1_000);
     } else {
       disk.revert(file, SimMedium.Image.EMPTY);
     }

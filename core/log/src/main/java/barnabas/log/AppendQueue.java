@@ -333,6 +333,7 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
   @Override
   public void missedBytes(long segmentBase, int from, int to) {
     LOG.error("{}: batches of segment {} are damaged in the journal", state.name(), segmentBase);
+    environment.journal().foundDamage();
     Segment segment = segments.holding(segmentBase);
     segment.markUnverified(segmentBase, offsets.written());
     listener.damaged(

@@ -206,7 +206,8 @@ final class LogReader {
           loaded.fill(bytes);
           // The zeros in place of missing bytes may be the right bytes.
           return !bytes.hasMissedBytes()
-              || new FileWindow(cached.after(loaded.after(bytes)), to).areValidFrom(from);
+              || new FileWindow(cached.after(loaded.after(bytes)), to)
+                  .areValidFrom(from, range.nextOffset());
         },
         Outcome.of(
             isIntact -> {

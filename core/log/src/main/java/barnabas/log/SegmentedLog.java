@@ -283,7 +283,9 @@ public final class SegmentedLog extends LogContent {
     @Override
     public void damaged(long fromOffset, long toOffset) {
       Loop loop = environment.loop();
-      loop.post(() -> scrub().all(fromOffset, toOffset, loop));
+      Runnable check = () -> scrub().all(fromOffset, toOffset, loop);
+      // A scrub reads only blocks that are wholly stored.
+      loop.post(() -> queue.flush(check, Outcome.of(_ -> {}, _ -> check.run())));
     }
 
     @Override

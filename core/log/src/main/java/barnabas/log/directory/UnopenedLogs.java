@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.log.file.Backlog;
 import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.UnreadableFrameException;
 import barnabas.log.journal.Reclaim;
 import barnabas.log.recovery.RecoveredLog;
 import barnabas.world.Disk;
@@ -28,6 +29,9 @@ final class UnopenedLogs implements Reclaim.User {
   /// A start opens its logs within this time, and their own loops then sort them in turn.
   private static final long OPENED_NANOS = 60_000_000_000L;
 
+  /// A frame is given up after so many reclaims, since an error may pass.
+  private static final int FAILED_READS_MAX = 10;
+
   private final Loop loop;
   private final Disk disk;
   private final Consumer<IOException> failed;
@@ -36,6 +40,8 @@ final class UnopenedLogs implements Reclaim.User {
 
   /// The logs that are being sorted, with the tasks that wait for that.
   private final Map<LogId, List<Runnable>> sorting = new TreeMap<>();
+
+  private int failedReads;
 
   /// @param failed takes the directory offline
   UnopenedLogs(Loop loop, Disk disk, Map<LogId, RecoveredLog> logs, Consumer<IOException> failed) {
@@ -88,17 +94,21 @@ final class UnopenedLogs implements Reclaim.User {
             }
             waiting.forEach(Runnable::run);
           };
+      boolean skipsUnreadable = failedReads >= FAILED_READS_MAX;
       disk.run(
           loop,
           log.lane(),
-          Disk.Priority.FLUSH.of(folder -> found.sort(folder, first, journalFile)),
+          Disk.Priority.FLUSH.of(folder -> found.sort(folder, first, journalFile, skipsUnreadable)),
           Outcome.of(
               after -> {
                 logs.put(log, after);
+                failedReads = 0;
                 ended.accept(true);
               },
               cause -> {
-                if (!ResourceExhaustion.causedBy(cause)) {
+                if (cause instanceof UnreadableFrameException) {
+                  failedReads++;
+                } else if (!ResourceExhaustion.causedBy(cause)) {
                   failed.accept(cause);
                 }
                 ended.accept(false);

@@ -86,13 +86,17 @@ public final class FileWindow {
     return sound ? batch : null;
   }
 
-  /// Whether all bytes from a position on are batches whose CRCs match.
-  public boolean areValidFrom(int position) throws IOException {
+  /// Whether all bytes from a position on are batches whose CRCs match, and whose offsets lead up
+  /// to `nextOffset` without a gap.
+  public boolean areValidFrom(int position, long nextOffset) throws IOException {
     int next = position;
-    while (batchAt(next) instanceof BatchHeader batch) {
+    long offset = -1;
+    while (batchAt(next) instanceof BatchHeader batch
+        && (offset < 0 || batch.baseOffset() == offset)) {
       next += batch.sizeInBytes();
+      offset = batch.nextOffset();
     }
-    return next == size;
+    return next == size && offset == nextOffset;
   }
 
   private BatchHeader headerCopied(int index) {

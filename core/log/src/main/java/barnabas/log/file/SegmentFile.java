@@ -199,7 +199,9 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
       // The file was synced up to the first entry when the index was created.
       int[] start = {first > 0 ? stored.endBefore(first) : Math.min(fileBytes, extent.end())};
       if (first == 0) {
-        frames.read(
+        var header = new FrameReader(folder, log, base);
+        header.skipsUnreadable = true;
+        header.read(
             List.of(new FrameReader.Wanted(extent, 0)), (position, _) -> start[0] = position);
       }
       if (start[0] < fileBytes) {

@@ -98,7 +98,7 @@ final class FileChain {
     /// No byte in it is older, also from its time under another number.
     private long oldestMs;
 
-    /// Whether it has deleted records, and must not be used again.
+    /// Whether it may have deleted records or a bad sector, and must not be used again.
     private boolean isErased;
 
     private File(long number, int size, long oldestMs) {
@@ -280,6 +280,11 @@ final class FileChain {
       retire();
     }
     return end;
+  }
+
+  /// Has the files with groups deleted once they are freed.
+  void distrust() {
+    used.forEach(each -> each.isErased = true);
   }
 
   /// Closes all files, and prepares no more.

@@ -294,6 +294,11 @@ public final class Journal {
     }
 
     @Override
+    public void foundDamage() {
+      loop.runOrPost(files::distrust);
+    }
+
+    @Override
     public Runnable readBegins() {
       loop.runOrPost(() -> load.readBegins(loop.nanos()));
       return () -> loop.runOrPost(() -> load.readEnded(loop.nanos()));

@@ -88,9 +88,7 @@ public final class JournalReplay {
     }
     var replay = new JournalReplay(folder, folder.openDurable(JournalFormat.FILE), settings);
     JournalHeader head = replay.head;
-    if (!head.isOfRing()
-        && head.oldestFile() < JournalFiles.number(head.startPosition())
-        && !folder.exists(JournalFiles.FOLDER)) {
+    if (!folder.exists(JournalFiles.FOLDER) && replay.needsFiles()) {
       replay.file.close();
       throw new IOException(
           "the folder '%s' is missing, which has the only copy here of the records that are not sorted. Put it back, or create an empty one to give them up"
@@ -202,6 +200,12 @@ public final class JournalReplay {
 
   private boolean lacksGroupsFrom(long group) throws IOException {
     return new EndMark(0, group).isBehind(folder, JournalFormat.END_FILE);
+  }
+
+  private boolean needsFiles() throws IOException {
+    return !head.isOfRing()
+        && (head.oldestFile() < JournalFiles.number(head.startPosition())
+            || (!head.clean() && lacksGroupsFrom(head.startGroup())));
   }
 
   /// The corruption found in completely written groups. Available after [#forEach].

@@ -64,6 +64,9 @@ public final class JournalWriter implements Reclaim.User {
     /// See [JournalWriter#readBegins].
     Runnable readBegins();
 
+    /// See [JournalWriter#foundDamage].
+    void foundDamage();
+
     void abandoned(IOException cause);
   }
 
@@ -135,6 +138,11 @@ public final class JournalWriter implements Reclaim.User {
   /// @param writtenMs they were all appended by this time
   public void erase(long writtenMs) {
     journal.erase(writtenMs);
+  }
+
+  /// Keeps the journal from using its present files again, since one may have a bad sector.
+  public void foundDamage() {
+    journal.foundDamage();
   }
 
   /// Reports that a client's read of unsorted batches begins, and returns the task for its end.

@@ -59,10 +59,15 @@ public record RecoveredLog(
 
   /// Sorts those bytes of a backlog or, if its file has all bytes, deletes the index. After a
   /// failure this object still describes the files. Runs in a disk task.
-  public RecoveredLog sort(Folder folder, Backlog backlog, long journalFile) throws IOException {
+  public RecoveredLog sort(
+      Folder folder, Backlog backlog, long journalFile, boolean skipsUnreadable)
+      throws IOException {
     List<Backlog> left = new ArrayList<>(backlogs);
     try (SegmentFile file = SegmentFile.open(folder, log, backlog.segmentBase())) {
       if (backlog.position() < file.size()) {
+        if (skipsUnreadable) {
+          file.skipUnreadableFrames();
+        }
         file.sort(journalFile);
         left.set(
             left.indexOf(backlog),

@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A backlog is sorted while random operations lack file descriptors or disk space, or the power
@@ -90,11 +91,16 @@ final class SortingFaultsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aBadSectorCostsOnlyItsOwnRecordAndAPassingErrorNone(boolean passes) throws IOException {
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void aBadSectorCostsOnlyItsOwnRecordAndAPassingErrorNone(boolean passes, boolean isOpen)
+      throws IOException {
     LogWorld w = withBacklog(1);
     w.journal = w.journal.withBusyShare(2);
     w.restart();
+    if (!isOpen) {
+      w.exit();
+      w.start();
+    }
     String file = JournalRig.journalFiles(w.medium()).getFirst();
     int bad = ISO_8859_1.decode(w.medium().bytes(file)).toString().indexOf("7:xxx");
     int[] failures = {0};
@@ -112,9 +118,13 @@ final class SortingFaultsTest {
     w.world.runFor(100_000);
 
     assertThat(CrashCycle.files(w.medium())).noneMatch(path -> path.endsWith(".extents"));
-    assertThat(w.log.damages())
-        .extracting(Damage::fromOffset)
-        .isEqualTo(passes ? List.of() : List.of(7L));
+    if (isOpen) {
+      assertThat(w.log.damages())
+          .extracting(Damage::fromOffset)
+          .isEqualTo(passes ? List.of() : List.of(7L));
+    } else {
+      w.open(LogWorld.LOG);
+    }
     assertThat(
             IntStream.range(0, RECORDS)
                 .filter(

@@ -92,6 +92,10 @@ public final class HostFolder implements Folder {
   /// test read detects both cases. Asking Java for the block size would not do: Java looks it up in
   /// the mount table, which is unavailable in a chroot.
   private FileChannel openPastCache(Path file) throws IOException {
+    if (directIo) {
+      // Writes that overlap must be direct.
+      return FileChannel.open(file, DURABLE_DIRECT);
+    }
     try {
       FileChannel direct = FileChannel.open(file, DURABLE_DIRECT);
       try {
@@ -103,10 +107,6 @@ public final class HostFolder implements Folder {
         throw e;
       }
     } catch (IOException | UnsupportedOperationException e) {
-      if (directIo) {
-        // The error will pass, and writes that overlap must be direct.
-        throw e;
-      }
       LOG.info("{} is written without O_DIRECT: {}", file, e.getMessage());
     }
     return FileChannel.open(file, DURABLE);

@@ -51,6 +51,10 @@ final class ScatteredReads {
     }
     BitSet due = new BitSet();
     pieces.forEach(each -> due.set(firstChunk(each), endChunk(each)));
+    due.andNot(use.loaded);
+    if (due.isEmpty()) {
+      return List.of();
+    }
     synchronized (use) {
       due.andNot(use.loaded);
       for (int from = due.nextSetBit(0); from >= 0; from = due.nextSetBit(due.nextClearBit(from))) {
