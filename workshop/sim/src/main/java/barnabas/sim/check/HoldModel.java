@@ -31,7 +31,7 @@ public final class HoldModel {
   /// no record that a consumer could read.
   record Passed(TopicPartition partition, long fromOffset, long toOffset, String how) {}
 
-  /// What had happened when offsets were passed.
+  /// The state of the run at the time when offsets were passed.
   ///
   /// @param heldOffset the highest offset that all holds had reached
   record Pass(Passed offsets, long lastSentId, long heldOffset) {}
