@@ -55,11 +55,15 @@ class UpgradeSceneTest {
           new QuorumSettings(700, 10_000, 4 << 20, 64 << 20),
           null);
 
-  private final SimWorld world = new SimWorld(1, SimTuning.CALM);
-  private final SimNode machine = world.node("b0");
-  private final ProcessConfig outfit = new ProcessConfig(machine, SHAPE, 1);
+  private SimWorld world;
+  private SimNode machine;
+  private ProcessConfig outfit;
   private final List<CrashTrigger> snares = new ArrayList<>();
   private boolean serves;
+
+  UpgradeSceneTest() {
+    newWorld(1);
+  }
 
   @Test
   void aFolderOfTheFirstReleaseIsWholeWhereverItsFirstStartIsCutShort() throws IOException {
@@ -81,6 +85,8 @@ class UpgradeSceneTest {
   ///
   /// @param step the change of a file at which the first start ends: killed or without power
   private ClusterSnapshot startedOn(List<SimMedium.Image> folder, int step) {
+    newWorld(1 + step);
+    snares.clear();
     for (int i = 0; i < folder.size(); i++) {
       outfit.media().get(i).become(folder.get(i));
       outfit.media().get(i).faults(this::at);
@@ -110,6 +116,13 @@ class UpgradeSceneTest {
             .take();
     machine.kill();
     return found;
+  }
+
+  /// A world keeps the memory of its ended processes until their timers are due.
+  private void newWorld(long seed) {
+    world = new SimWorld(seed, SimTuning.CALM);
+    machine = world.node("b0");
+    outfit = new ProcessConfig(machine, SHAPE, 1);
   }
 
   private static int hash(ByteBuffer bytes) {
