@@ -172,15 +172,7 @@ final class LogReader {
       Consumer<ReadResult> result,
       int rounds) {
     SegmentTail tail = requireNonNull(segment.tail());
-    var shorter =
-        new ReadPlan.Request(
-            wanted.offset(),
-            Math.min(wanted.maxBytes(), environment.cache().loadBytesMax(tail)),
-            whole.nextOffset(),
-            true,
-            wanted.purpose());
-    ReadPlan.Range range =
-        ReadPlan.of(segment, shorter) instanceof ReadPlan.Range some ? some : whole;
+    ReadPlan.Range range = shorten(segment, whole, wanted, environment.cache().loadBytesMax(tail));
     int from = range.position();
     int to = from + range.size();
     int cachedFrom = Math.clamp(tail.start(), from, to);
@@ -228,6 +220,14 @@ final class LogReader {
               release.run();
               failed(cause, segment, wanted, result, rounds);
             }));
+  }
+
+  private static ReadPlan.Range shorten(
+      Segment segment, ReadPlan.Range whole, ReadPlan.Request wanted, int bytesMax) {
+    int bytes = Math.min(wanted.maxBytes(), bytesMax);
+    var shorter =
+        new ReadPlan.Request(wanted.offset(), bytes, whole.nextOffset(), true, wanted.purpose());
+    return ReadPlan.of(segment, shorter) instanceof ReadPlan.Range some ? some : whole;
   }
 
   /// A disk task's work on a segment's bytes.

@@ -17,7 +17,6 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -282,11 +281,7 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
       if (size - before >= PREALLOCATED_BYTES_MIN) {
         disk.optimizations.allocate(name(), before, size - before);
       }
-      for (long at = channel.size(); at < size; ) {
-        ByteBuffer piece =
-            Filler.BYTES.slice(0, (int) Math.min(Filler.BYTES.capacity(), size - at));
-        at += GatherWrites.writeEach(channel, at, List.of(piece));
-      }
+      Filler.extend(channel, size);
     } finally {
       changed();
     }
@@ -487,17 +482,6 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
   private record Range(long position, int size) {
     boolean contains(long at) {
       return at >= position && at < position + size;
-    }
-  }
-
-  /// Bytes that take space on a file system that compresses, too.
-  private static final class Filler {
-    private static final ByteBuffer BYTES = ByteBuffer.allocateDirect(128 << 10);
-
-    static {
-      byte[] random = new byte[BYTES.capacity()];
-      new SplittableRandom(0).nextBytes(random);
-      BYTES.put(0, random);
     }
   }
 }
