@@ -14,12 +14,13 @@ final class JournalLoad {
   /// It stays busy for a second, since producers pause for moments, as for a garbage collection.
   private static final long AHEAD_NANOS_MAX = BUSY_NANOS + 1_000_000_000;
 
-  /// One stall says little.
-  private static final long WRITE_NANOS_MAX = 25_000_000;
+  /// One stall says little, so a write counts as at most this much longer than the one before.
+  private static final long STALL_NANOS = 25_000_000;
 
   private final double busyShare;
   private long usedUntilNanos;
   private long lastEndNanos;
+  private long lastWriteNanos;
   private int reads;
   private long readingSinceNanos;
 
@@ -33,7 +34,9 @@ final class JournalLoad {
   ///
   /// @param nanos its duration less the device's latency
   void transferred(long nanos, long nowNanos) {
-    used(Math.clamp(nanos, 0, Math.min(nowNanos - lastEndNanos, WRITE_NANOS_MAX)), nowNanos);
+    lastWriteNanos =
+        Math.clamp(nanos, 0, Math.min(nowNanos - lastEndNanos, lastWriteNanos + STALL_NANOS));
+    used(lastWriteNanos, nowNanos);
     lastEndNanos = nowNanos;
   }
 

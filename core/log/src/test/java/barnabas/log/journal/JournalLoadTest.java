@@ -60,4 +60,16 @@ final class JournalLoadTest {
     load.transferred(500 * MS, 500 * MS);
     assertThat(load.isBusy(500 * MS)).isFalse();
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 20, 150, 1_000})
+  void writesWithoutAPauseAreALoadOnADeviceOfAnySpeed(int writeMs) {
+    var load = new JournalLoad(BUSY_SHARE, 0);
+
+    for (long ms = writeMs; ms <= 30_000; ms += writeMs) {
+      load.transferred(writeMs * MS, ms * MS);
+    }
+
+    assertThat(load.isBusy(30_000 * MS)).isTrue();
+  }
 }
