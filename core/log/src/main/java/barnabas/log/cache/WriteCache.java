@@ -35,8 +35,8 @@ public final class WriteCache {
   /// The reserve grows ahead of need by at most this part of the cache.
   private static final int AHEAD_SHARE = 8;
 
-  /// The readers of many logs share so much of the journal in the page cache.
-  private static final long SHARED_BYTES = 256 << 20;
+  /// The readers of a loop's logs share this multiple of the cache's size in the page cache.
+  private static final int SHARED_CACHES = 2;
 
   /// One read of the journal takes at most this part of the cache, unless that is very small.
   private static final int LOAD_SHARE = 16;
@@ -174,12 +174,12 @@ public final class WriteCache {
     return loads == 0 && loop.nanos() - unpinnedNanos >= PINNED_NANOS;
   }
 
-  /// The limit on one read of a tail's unsorted bytes: about those in [#SHARED_BYTES] of the
-  /// journal.
+  /// The limit on one read of a tail's unsorted bytes: its share of the part of the journal that
+  /// the readers have in the page cache.
   public int loadBytesMax(SegmentTail tail) {
     double share = (double) tail.unsortedBytes() / Math.max(1, dirtyBytes);
-    long bytes = Math.min((long) (share * SHARED_BYTES), settings.bytesMax() / LOAD_SHARE);
-    return (int) Math.max(bytes, LOAD_BYTES_MIN);
+    double caches = Math.min(share * SHARED_CACHES, 1.0 / LOAD_SHARE);
+    return (int) Math.max(caches * settings.bytesMax(), LOAD_BYTES_MIN);
   }
 
   /// Memory for a response that a disk task reads. [#loaded] must follow.
