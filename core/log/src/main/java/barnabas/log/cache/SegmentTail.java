@@ -135,30 +135,34 @@ public final class SegmentTail {
     }
   }
 
-  /// The log that a tail belongs to.
+  /// The log that a tail belongs to. The defaults are those of a log that is not open.
   public interface Owner {
     /// Whether the log's readers will probably want the file's newest bytes soon.
-    boolean wantsPageCache(boolean areNewest);
+    default boolean wantsPageCache(boolean areNewest) {
+      return false;
+    }
 
     /// Keeps the log's files from being replaced, until [#endUseOfNames].
     ///
     /// @param retry runs later, if this returns false
-    boolean beginUseOfNames(Runnable retry);
+    default boolean beginUseOfNames(Runnable retry) {
+      return true;
+    }
 
-    void endUseOfNames();
+    default void endUseOfNames() {}
 
     /// A flush could open no file. It is retried until it succeeds.
-    void lacksFiles(IOException cause);
+    default void lacksFiles(IOException cause) {}
 
     /// A flush has completed.
-    void flushed();
+    default void flushed() {}
 
     /// A flush has written zeros in place of bytes that are damaged in the journal, somewhere
     /// between two positions.
     void missedBytes(long segmentBase, int from, int to);
 
     /// A flush found the disk full even without its reserve. It is retried until it succeeds.
-    void stalled();
+    default void stalled() {}
   }
 
   /// The priority of a flush.
@@ -386,6 +390,11 @@ public final class SegmentTail {
   /// Whether all bytes are synced in the file, so that the journal is not needed for them.
   public boolean isSorted() {
     return fileSynced == end && !hasIndex;
+  }
+
+  /// The backlog of a tail that has had no append; null if it is sorted.
+  public @Nullable Backlog backlog() {
+    return isSorted() ? null : new Backlog(base, flushed, storedFile);
   }
 
   /// Pins the cached bytes from one position to a later one.

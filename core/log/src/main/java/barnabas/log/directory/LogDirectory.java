@@ -1,5 +1,6 @@
 package barnabas.log.directory;
 
+import barnabas.log.cache.WriteCache;
 import barnabas.log.compaction.CompactorSettings;
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.Lanes;
@@ -86,7 +87,8 @@ public final class LogDirectory {
     this.futures = from.futures();
     this.journal = new Journal(from.journal(), disk, loop, settings.journal(), meter);
     var summaries = new SummaryStore(loop, disk, from.slots(), this::offline);
-    this.unopened = new UnopenedLogs(loop, disk, from.logs(), this::offline);
+    var cache = new WriteCache(loop, disk, settings.cache(), meter, this::offline);
+    this.unopened = new UnopenedLogs(loop, cache, journal, from.logs());
     journal.add(unopened);
     this.table = new LogTable(loop, disk, from, unopened, summaries, this::checkpoint);
     this.compactor =
@@ -384,6 +386,7 @@ public final class LogDirectory {
       LOG.error("log directory {} is offline", disk.path(), cause);
       registries.forEach(registry -> notifyOfFailure(registry, cause));
       table.fail(cause);
+      unopened.fail();
       listeners.forEach(listener -> listener.accept(cause));
     }
   }

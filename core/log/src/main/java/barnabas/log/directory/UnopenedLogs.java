@@ -1,18 +1,16 @@
 package barnabas.log.directory;
 
-import static java.util.Objects.requireNonNull;
-
+import barnabas.log.cache.SegmentTail;
+import barnabas.log.cache.WriteCache;
 import barnabas.log.file.Backlog;
 import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogId;
-import barnabas.log.file.UnreadableFrameException;
+import barnabas.log.journal.Journal;
 import barnabas.log.journal.Reclaim;
 import barnabas.log.recovery.RecoveredLog;
-import barnabas.world.Disk;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
 import barnabas.world.ResourceExhaustion;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -20,42 +18,41 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The recovered logs that no registry has taken yet. Owned by the directory's journal loop.
 ///
 /// A log may stay here for the whole run, as one that the metadata does not know. Its backlog would
 /// keep the journal from freeing any file, so it is sorted here.
 final class UnopenedLogs implements Reclaim.User {
+  private static final Logger LOG = LoggerFactory.getLogger(UnopenedLogs.class);
+
   /// A start opens its logs within this time, and their own loops then sort them in turn.
   private static final long OPENED_NANOS = 60_000_000_000L;
 
-  /// A frame is given up after so many reclaims, since an error may pass.
-  private static final int FAILED_READS_MAX = 10;
-
   private final Loop loop;
-  private final Disk disk;
-  private final Consumer<IOException> failed;
+  private final WriteCache cache;
+  private final Journal journal;
   private final long beganNanos;
   private final Map<LogId, RecoveredLog> logs;
 
-  /// The logs that are being sorted, with the tasks that wait for that.
-  private final Map<LogId, List<Runnable>> sorting = new TreeMap<>();
+  private final Map<LogId, Sorting> sorting = new TreeMap<>();
+  private boolean hasFailed;
 
-  private int failedReads;
-
-  /// @param failed takes the directory offline
-  UnopenedLogs(Loop loop, Disk disk, Map<LogId, RecoveredLog> logs, Consumer<IOException> failed) {
+  /// @param cache holds no bytes, and only runs the flushes
+  UnopenedLogs(Loop loop, WriteCache cache, Journal journal, Map<LogId, RecoveredLog> logs) {
     this.loop = loop;
-    this.disk = disk;
-    this.failed = failed;
+    this.cache = cache;
+    this.journal = journal;
     this.beganNanos = loop.nanos();
     this.logs = new TreeMap<>(logs);
   }
 
   /// Removes a log, and passes it on; null if it is not here.
   void take(LogId log, Consumer<@Nullable RecoveredLog> taken) {
-    if (sorting.get(log) instanceof List<Runnable> waiting) {
-      waiting.add(() -> take(log, taken));
+    if (sorting.get(log) instanceof Sorting other) {
+      other.waiting.add(() -> take(log, taken));
     } else {
       taken.accept(logs.remove(log));
     }
@@ -75,46 +72,35 @@ final class UnopenedLogs implements Reclaim.User {
         });
   }
 
+  /// Ends the sorting, because the directory is offline.
+  void fail() {
+    hasFailed = true;
+    List.copyOf(sorting.values()).forEach(Sorting::end);
+  }
+
   /// Sorts a log's bytes in the journal's files before a number, if the log is here.
   ///
-  /// @param sorted receives false if the disk is full
+  /// @param sorted receives false if the disk is full, or has failed
   private void sort(LogId log, long journalFile, Consumer<Boolean> sorted) {
-    if (sorting.get(log) instanceof List<Runnable> waiting) {
-      waiting.add(() -> sort(log, journalFile, sorted));
-    } else if (logs.get(log) instanceof RecoveredLog found
-        && found.backlogBefore(journalFile) instanceof Backlog first) {
-      sorting.put(log, new ArrayList<>());
-      Consumer<Boolean> ended =
-          isSorted -> {
-            List<Runnable> waiting = requireNonNull(sorting.remove(log));
-            if (isSorted) {
-              sort(log, journalFile, sorted);
-            } else {
-              sorted.accept(false);
-            }
-            waiting.forEach(Runnable::run);
-          };
-      boolean skipsUnreadable = failedReads >= FAILED_READS_MAX;
-      disk.run(
-          loop,
-          log.lane(),
-          Disk.Priority.FLUSH.of(folder -> found.sort(folder, first, journalFile, skipsUnreadable)),
-          Outcome.of(
-              after -> {
-                logs.put(log, after);
-                failedReads = 0;
-                ended.accept(true);
-              },
-              cause -> {
-                if (cause instanceof UnreadableFrameException) {
-                  failedReads++;
-                } else if (!ResourceExhaustion.causedBy(cause)) {
-                  failed.accept(cause);
-                }
-                ended.accept(false);
-              }));
-    } else {
+    if (sorting.get(log) instanceof Sorting other) {
+      other.waiting.add(() -> sort(log, journalFile, sorted));
+    } else if (!(logs.get(log) instanceof RecoveredLog found
+        && found.backlogBefore(journalFile) instanceof Backlog first)) {
       sorted.accept(true);
+    } else if (hasFailed) {
+      sorted.accept(false);
+    } else {
+      var step = new Sorting(found, first);
+      sorting.put(log, step);
+      step.waiting.add(
+          () -> {
+            if (step.tail.isStalled()) {
+              sorted.accept(false);
+            } else {
+              sort(log, journalFile, sorted);
+            }
+          });
+      step.tail.reclaim(0, journalFile, step::end);
     }
   }
 
@@ -159,6 +145,34 @@ final class UnopenedLogs implements Reclaim.User {
                   isSorted ? () -> sortInTurn(due, journalFile, done) : () -> done.accept(false)));
     } else {
       done.accept(true);
+    }
+  }
+
+  /// The sorting of one segment, with the tasks that wait for its end.
+  private final class Sorting implements SegmentTail.Owner {
+    private final RecoveredLog found;
+    private final Backlog backlog;
+    private final SegmentTail tail;
+    private final List<Runnable> waiting = new ArrayList<>();
+
+    Sorting(RecoveredLog found, Backlog backlog) {
+      this.found = found;
+      this.backlog = backlog;
+      this.tail = new SegmentTail(cache, found.log(), found.segmentOf(backlog), backlog, this);
+    }
+
+    void end() {
+      if (sorting.remove(found.log(), this)) {
+        logs.put(found.log(), found.withBacklog(backlog, tail.backlog()));
+        tail.close();
+        waiting.forEach(Runnable::run);
+      }
+    }
+
+    @Override
+    public void missedBytes(long segmentBase, int from, int to) {
+      LOG.error("{}: batches of segment {} are damaged in the journal", found.log(), segmentBase);
+      journal.foundDamage();
     }
   }
 }

@@ -201,8 +201,9 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
       if (first == 0) {
         var header = new FrameReader(folder, log, base);
         header.skipsUnreadable = true;
+        int length = Math.clamp(extent.end() - fileBytes, 0, GUESSED_BYTES_MAX);
         header.read(
-            List.of(new FrameReader.Wanted(extent, 0)), (position, _) -> start[0] = position);
+            List.of(new FrameReader.Wanted(extent, length)), (position, _) -> start[0] = position);
       }
       if (start[0] < fileBytes) {
         file.resize(start[0]);
@@ -259,23 +260,6 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
     if (indexFile != null) {
       syncs.add(indexFile);
     }
-  }
-
-  /// Durably moves the stored extents in the journal's files before a number to the file.
-  public void sort(long journalFile) throws IOException {
-    int end = Math.min(size(), endBefore(journalFile));
-    var piece = ByteBuffer.allocate(READ_BYTES);
-    try {
-      for (int at = fileBytes; at < end; at += piece.limit()) {
-        read(at, piece.clear().limit(Math.min(READ_BYTES, end - at)));
-        file.write(at, piece.flip());
-      }
-      file.sync();
-    } catch (IOException cause) {
-      file.resize(fileBytes);
-      throw cause;
-    }
-    fileBytes = Math.max(fileBytes, end);
   }
 
   /// Durably deletes the index of a segment whose file has all its bytes.

@@ -57,9 +57,9 @@ final class FileChain {
   /// The bytes of the last file's long groups, less those of its short ones.
   private long longExcessBytes;
 
-  /// The size of freed files that an erasure has kept from being used again. A bounded journal may
-  /// replace them, or appends would wait until the whole backlog is sorted.
-  private long erasedBytes;
+  /// The size of freed files that an erasure or damage has kept from being used again. A bounded
+  /// journal may replace them, or appends would wait until the whole backlog is sorted.
+  private long deletedBytes;
 
   /// The journal's part.
   interface Owner {
@@ -99,7 +99,7 @@ final class FileChain {
     private long oldestMs;
 
     /// Whether it may have deleted records or a bad sector, and must not be used again.
-    private boolean isErased;
+    private boolean mustDelete;
 
     private File(long number, int size, long oldestMs) {
       this.number = number;
@@ -241,11 +241,11 @@ final class FileChain {
       File file = used.remove();
       Invariant.check(file != current, "the current file must not be freed", number);
       usedBytes -= file.size;
-      erasedBytes =
-          Math.min(erasedBytes + (file.isErased ? file.size : 0), settings.fileBytesMax());
+      deletedBytes =
+          Math.min(deletedBytes + (file.mustDelete ? file.size : 0), settings.fileBytesMax());
       boolean isReusable =
           !lacksSpace
-              && !file.isErased
+              && !file.mustDelete
               && file.size >= settings.fileBytesMin()
               && file.size % Folder.SECTOR_BYTES == 0;
       (isReusable && spareBytes() < settings.fileBytesMax() ? toRecycle : gone).add(file);
@@ -268,11 +268,11 @@ final class FileChain {
   long erase(long ms) {
     Stream.of(used.stream(), spares.stream(), toRecycle.stream(), Stream.ofNullable(preparing))
         .flatMap(all -> all)
-        .forEach(each -> each.isErased |= each.oldestMs <= ms);
-    deleteSpares(each -> each.isErased);
+        .forEach(each -> each.mustDelete |= each.oldestMs <= ms);
+    deleteSpares(each -> each.mustDelete);
     long end =
         used.stream()
-            .filter(each -> each.isErased)
+            .filter(each -> each.mustDelete)
             .mapToLong(each -> each.number + 1)
             .max()
             .orElse(0);
@@ -284,7 +284,7 @@ final class FileChain {
 
   /// Has the files with groups deleted once they are freed.
   void distrust() {
-    used.forEach(each -> each.isErased = true);
+    used.forEach(each -> each.mustDelete = true);
   }
 
   /// Closes all files, and prepares no more.
@@ -307,7 +307,7 @@ final class FileChain {
     boolean mayGrow =
         !isBounded()
             || lacksSpace
-            || erasedBytes > 0
+            || deletedBytes > 0
             || usedBytes + settings.fileBytesMin()
                 <= Math.max(settings.boundedBytesMax(), 2L * settings.fileBytesMin());
     if (!toRecycle.isEmpty()) {
@@ -325,7 +325,7 @@ final class FileChain {
             return folder.openDurable(path);
           });
     } else if (isDue && mayGrow) {
-      erasedBytes = Math.max(0, erasedBytes - settings.fileBytesMin());
+      deletedBytes = Math.max(0, deletedBytes - settings.fileBytesMin());
       boolean isFilled = longExcessBytes <= 0;
       int size =
           isFilled || isBounded()
@@ -398,7 +398,7 @@ final class FileChain {
     } else if (isOpen) {
       preparing = null;
       spares.add(file);
-      deleteSpares(each -> each.isErased);
+      deleteSpares(each -> each.mustDelete);
       owner.fileAdded();
       prepare();
     } else if (!mayUseReserve || !createInReserve(file.number)) {

@@ -103,6 +103,11 @@ public final class Journal {
     sorter.add(user);
   }
 
+  /// See [JournalWriter#foundDamage]. Callable on any loop.
+  public void foundDamage() {
+    inbox.foundDamage();
+  }
+
   /// Calls `listener` on `owner` if the journal fails, once. Callable on any loop.
   public void onFailure(Loop owner, Consumer<IOException> listener) {
     loop.post(

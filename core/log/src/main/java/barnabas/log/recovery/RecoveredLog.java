@@ -7,13 +7,10 @@ import barnabas.log.file.EpochHistory;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.SegmentExtent;
-import barnabas.log.file.SegmentFile;
 import barnabas.log.producer.ProducerStates;
-import barnabas.world.Folder;
 import barnabas.world.Invariant;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a log as recovered from its files, at startup or after a truncation. Passed from
@@ -57,33 +54,26 @@ public record RecoveredLog(
         .orElse(null);
   }
 
-  /// Sorts those bytes of a backlog or, if its file has all bytes, deletes the index. After a
-  /// failure this object still describes the files. Runs in a disk task.
-  public RecoveredLog sort(
-      Folder folder, Backlog backlog, long journalFile, boolean skipsUnreadable)
-      throws IOException {
-    List<Backlog> left = new ArrayList<>(backlogs);
-    try (SegmentFile file = SegmentFile.open(folder, log, backlog.segmentBase())) {
-      if (backlog.position() < file.size()) {
-        if (skipsUnreadable) {
-          file.skipUnreadableFrames();
-        }
-        file.sort(journalFile);
-        left.set(
-            left.indexOf(backlog),
-            file.backlog() instanceof Backlog rest
-                ? rest
-                : new Backlog(backlog.segmentBase(), file.fileBytes(), backlog.firstFile()));
-      } else {
-        file.deleteExtents();
-        left.remove(backlog);
-      }
-    }
+  public SegmentExtent segmentOf(Backlog backlog) {
+    return segments.stream()
+        .filter(each -> each.baseOffset() == backlog.segmentBase())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// The same after some sorting.
+  ///
+  /// @param rest null if the segment is sorted
+  public RecoveredLog withBacklog(Backlog before, @Nullable Backlog rest) {
+    List<Backlog> left =
+        backlogs.stream()
+            .flatMap(each -> Stream.ofNullable(each.equals(before) ? rest : each))
+            .toList();
     return new RecoveredLog(
         log,
         facts,
         segments,
-        List.copyOf(left),
+        left,
         endOffset,
         checkpoint,
         epochs,

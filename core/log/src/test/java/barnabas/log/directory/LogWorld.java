@@ -9,7 +9,6 @@ import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
 import barnabas.log.cache.CacheSettings;
 import barnabas.log.compaction.CompactorSettings;
-import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.SegmentFile;
 import barnabas.log.journal.JournalSettings;
@@ -28,6 +27,7 @@ import barnabas.wire.Payload;
 import barnabas.wire.Refusal;
 import barnabas.wire.Uuid;
 import barnabas.world.Disk;
+import barnabas.world.DiskFile;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -194,7 +194,12 @@ public final class LogWorld {
     onDisk(
         folder -> {
           try (SegmentFile file = SegmentFile.open(folder, id, base)) {
-            file.sort(JournalFiles.NONE);
+            ByteBuffer unsorted = ByteBuffer.allocate(file.size() - file.fileBytes());
+            file.read(file.fileBytes(), unsorted);
+            DiskFile sorted = folder.open(file.path());
+            sorted.write(file.fileBytes(), unsorted.flip());
+            sorted.sync();
+            sorted.close();
             file.deleteExtents();
             return file;
           }
