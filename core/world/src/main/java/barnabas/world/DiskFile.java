@@ -33,15 +33,20 @@ public interface DiskFile extends ReadableFile {
     write(position, sources);
   }
 
-  /// A range of a file, which is as long as the target. The target's position is 0.
-  record Piece(long position, ByteBuffer target) {}
-
-  /// Reads small pieces, in the order of their positions, from a file whose other bytes may be of
-  /// no interest.
-  default void read(List<Piece> pieces) throws IOException {
-    for (Piece piece : pieces) {
-      read(piece.position, piece.target);
+  /// Consecutive bytes of a file.
+  record Range(long position, int size) {
+    public long end() {
+      return position + size;
     }
+  }
+
+  /// Brings small ranges into the page cache, in the order of their positions. The bytes between
+  /// them may be of no interest. Only a hint.
+  default void preload(List<Range> ranges) throws IOException {}
+
+  /// Like [#read], for bytes of those ranges.
+  default int readPreloaded(long position, ByteBuffer target) throws IOException {
+    return read(position, target);
   }
 
   /// Like [#read], for a scan of much data: a large range that is not in the page cache is read

@@ -6,7 +6,6 @@ import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -36,7 +35,12 @@ final class FrameReader {
   }
 
   /// @param length the frame's probable length; a wrong one costs a second read
-  record Wanted(Extent extent, int length) {}
+  record Wanted(Extent extent, int length) {
+    DiskFile.Range range() {
+      return new DiskFile.Range(
+          JournalFiles.position(extent.address()), FrameHeader.BYTES + length);
+    }
+  }
 
   /// Receives the intact frames, in order.
   interface Visitor {
@@ -44,49 +48,52 @@ final class FrameReader {
     void frame(int position, ByteBuffer bytes) throws IOException;
   }
 
-  /// Reads frames that lie in one file.
+  /// Reads frames that lie in one file. They pass through one small buffer: a large one would
+  /// survive garbage collections while it waits for the device.
   void read(List<Wanted> frames, Visitor visitor) throws IOException {
     String path = JournalFiles.path(frames.getFirst().extent.file());
-    List<DiskFile.Piece> pieces = piecesOf(frames);
     DiskFile file = folder.openIfExists(path);
     if (file == null) {
       return;
     }
     try {
-      file.read(pieces);
-    } catch (IOException cause) {
-      LOG.debug("{}: reading the frames one by one: {}", path, cause.getMessage());
+      preload(file, frames);
+      for (Wanted each : frames) {
+        ByteBuffer bytes = readPreloaded(file, each.range());
+        if (!isIntact(bytes, each.extent)) {
+          bytes = readAgain(path, each.extent);
+          if (!isIntact(bytes, each.extent)) {
+            continue;
+          }
+        }
+        // A truncation may have shortened the extent.
+        int position = FrameHeader.read(bytes, 0).position();
+        visitor.frame(position, bytes.slice(FrameHeader.BYTES, each.extent.end() - position));
+      }
     } finally {
       file.close();
     }
-    for (int i = 0; i < frames.size(); i++) {
-      Extent extent = frames.get(i).extent;
-      ByteBuffer bytes = pieces.get(i).target().flip();
-      if (!isIntact(bytes, extent)) {
-        bytes = readAgain(path, extent);
-        if (!isIntact(bytes, extent)) {
-          continue;
-        }
-      }
-      // A truncation may have shortened the extent.
-      int position = FrameHeader.read(bytes, 0).position();
-      visitor.frame(position, bytes.slice(FrameHeader.BYTES, extent.end() - position));
+  }
+
+  private static void preload(DiskFile file, List<Wanted> frames) {
+    try {
+      file.preload(frames.stream().map(Wanted::range).toList());
+    } catch (IOException cause) {
+      LOG.debug("{}: reading the frames one by one: {}", file.path(), cause.getMessage());
     }
   }
 
-  private List<DiskFile.Piece> piecesOf(List<Wanted> frames) {
-    int bytes = frames.stream().mapToInt(each -> FrameHeader.BYTES + each.length).sum();
-    if (scratch.capacity() < bytes) {
-      scratch = ByteBuffer.allocate(bytes);
+  private ByteBuffer readPreloaded(DiskFile file, DiskFile.Range range) {
+    if (scratch.capacity() < range.size()) {
+      scratch = ByteBuffer.allocate(Math.max(range.size(), 2 * scratch.capacity()));
     }
-    List<DiskFile.Piece> pieces = new ArrayList<>(frames.size());
-    int at = 0;
-    for (Wanted each : frames) {
-      ByteBuffer target = scratch.slice(at, FrameHeader.BYTES + each.length);
-      pieces.add(new DiskFile.Piece(JournalFiles.position(each.extent.address()), target));
-      at += target.capacity();
+    try {
+      file.readPreloaded(range.position(), scratch.clear().limit(range.size()));
+      return scratch.flip();
+    } catch (IOException cause) {
+      LOG.debug("{}: reading a frame again: {}", file.path(), cause.getMessage());
+      return Reader.NO_BYTES;
     }
-    return pieces;
   }
 
   /// Reads from the device. The page cache may be stale, since the journal's writes bypass it, and

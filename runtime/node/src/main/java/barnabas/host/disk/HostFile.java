@@ -100,16 +100,16 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
       int aheadBytes = isWarm(position, target.remaining()) ? 0 : disk.budget.readAheadBytes();
       readInIfCold(new Range(position, Math.max(target.remaining(), aheadBytes)));
     }
-    int total = 0;
-    while (target.hasRemaining()) {
-      int count = readPiece(position + total, target);
-      if (count < 0) {
-        break;
-      }
-      total += count;
-    }
+    int total = readPreloaded(position, target);
     cacheEstimate.read(position, total, target.hasRemaining());
     return total;
+  }
+
+  @Override
+  public int readPreloaded(long position, ByteBuffer target) throws IOException {
+    int first = target.position();
+    while (target.hasRemaining() && readPiece(position + target.position() - first, target) >= 0) {}
+    return target.position() - first;
   }
 
   private int readPiece(long position, ByteBuffer target) throws IOException {
@@ -206,22 +206,14 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
   }
 
   @Override
-  public void read(List<Piece> pieces) throws IOException {
-    List<Piece> cold =
-        disk.scatteredReads.load(
-            path, pieces, (position, size) -> readInIfCold(new Range(position, size)));
-    ScatteredReads.readTogether(disk, this, cold);
-    readAll(pieces);
-  }
-
-  /// Completes the pieces, as far as the file has their bytes.
-  boolean readAll(List<Piece> pieces) throws IOException {
-    for (Piece each : pieces) {
-      ByteBuffer target = each.target();
-      while (target.hasRemaining()
-          && readPiece(each.position() + target.position(), target) >= 0) {}
+  public void preload(List<Range> ranges) throws IOException {
+    List<Range> cold = disk.scatteredReads.load(path, ranges, this::readInIfCold);
+    // The device works on several small reads at a time, which plain reads would not let it do.
+    int atOnce = disk.budget.pieceBytes(IoBudget.priority()) / IoBudget.OPERATION_BYTES;
+    for (int from = 0; from < cold.size(); from += atOnce) {
+      List<Range> some = cold.subList(from, Math.min(cold.size(), from + atOnce));
+      disk.budget.spend(Kind.READ, some.stream().mapToLong(Range::size).sum(), () -> load(some));
     }
-    return true;
   }
 
   @Override
@@ -377,7 +369,9 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
 
   @Override
   public void readAheadOf(long position, int size) {
-    if (size >= READ_AHEAD_BYTES_MIN && (readAhead.contains(position) || !isWarm(position, size))) {
+    Range last = readAhead;
+    boolean continues = position >= last.position() && position < last.end();
+    if (size >= READ_AHEAD_BYTES_MIN && (continues || !isWarm(position, size))) {
       var next = new Range(position + size, Math.min(size, READ_AHEAD_BYTES_MAX));
       readAhead = next;
       disk.readAhead(this, () -> readInIfCold(next));
@@ -395,8 +389,8 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
   }
 
   private int readInIfCold(Range range) throws IOException {
-    int size = Math.clamp(size() - range.position, 0, range.size);
-    return size == 0 || isWarm(range.position, size) ? 0 : readIn(range.position, size);
+    int size = Math.clamp(size() - range.position(), 0, range.size());
+    return size == 0 || isWarm(range.position(), size) ? 0 : readIn(range.position(), size);
   }
 
   /// Holds the file open until [#endLease].
@@ -434,12 +428,6 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
   }
 
   private int readIn(long position, int size) throws IOException {
-    try (WritableByteChannel sink = openSink()) {
-      return readIn(position, size, sink);
-    }
-  }
-
-  private int readIn(long position, int size, WritableByteChannel sink) throws IOException {
     int part = PageCacheEstimate.PART_BYTES;
     long end = (position + size + part - 1) & -part;
     for (long at = position & -part; at < end; ) {
@@ -448,26 +436,32 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
         continue;
       }
       var piece = new Range(at, Math.clamp(end - at, IoBudget.BYTES_MIN, disk.budget.pieceBytes()));
-      int count = disk.budget.spend(Kind.READ, piece.size, () -> load(piece, sink));
-      if (count < piece.size && at + count < position + size) {
+      int count = disk.budget.spend(Kind.READ, piece.size(), () -> load(List.of(piece)));
+      if (count < piece.size() && at + count < position + size) {
         throw new EOFException(path + " ends before " + (position + size));
       }
-      at += piece.size;
+      at += piece.size();
     }
     // The first marks may have expired while the last pieces waited.
     cacheEstimate.refresh(position, size);
     return size;
   }
 
-  /// Brings a range into the page cache, and returns the number of its bytes that the file has.
-  private int load(Range range, WritableByteChannel sink) throws IOException {
-    disk.optimizations.prefetch(name(), range.position, range.size);
-    int total = 0;
-    for (long count = 1; count > 0 && total < range.size; total += (int) count) {
-      count = channel.transferTo(range.position + total, range.size - total, sink);
+  /// Brings ranges into the page cache, and returns the number of their bytes that the file has.
+  private int load(List<Range> ranges) throws IOException {
+    ranges.forEach(each -> disk.optimizations.prefetch(name(), each.position(), each.size()));
+    int sum = 0;
+    try (WritableByteChannel sink = openSink()) {
+      for (Range each : ranges) {
+        int total = 0;
+        for (long count = 1; count > 0 && total < each.size(); total += (int) count) {
+          count = channel.transferTo(each.position() + total, each.size() - total, sink);
+        }
+        cacheEstimate.read(each.position(), total, total < each.size());
+        sum += total;
+      }
     }
-    cacheEstimate.read(range.position, total, total < range.size);
-    return total;
+    return sum;
   }
 
   /// A transfer to the null device copies nothing.
@@ -476,12 +470,6 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
       return FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE);
     } catch (IOException e) {
       return Channels.newChannel(OutputStream.nullOutputStream());
-    }
-  }
-
-  private record Range(long position, int size) {
-    boolean contains(long at) {
-      return at >= position && at < position + size;
     }
   }
 }

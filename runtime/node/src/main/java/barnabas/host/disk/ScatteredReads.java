@@ -1,8 +1,7 @@
 package barnabas.host.disk;
 
-import barnabas.world.DeviceModel.Kind;
 import barnabas.world.Disk;
-import barnabas.world.DiskFile;
+import barnabas.world.DiskFile.Range;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -25,15 +24,14 @@ final class ScatteredReads {
 
   /// Brings ranges of a file into the page cache.
   interface Loader {
-    void load(long position, int size) throws IOException;
+    void load(Range range) throws IOException;
   }
 
   /// Has the chunks around the pieces loaded, if that pays. A reader waits for the chunks that
   /// another one is loading, since its own small reads would split the large ones.
   ///
   /// @return the pieces that must be read from the device one by one
-  List<DiskFile.Piece> load(String path, List<DiskFile.Piece> pieces, Loader loader)
-      throws IOException {
+  List<Range> load(String path, List<Range> pieces, Loader loader) throws IOException {
     Use use;
     boolean isDense;
     synchronized (this) {
@@ -58,7 +56,8 @@ final class ScatteredReads {
     synchronized (use) {
       due.andNot(use.loaded);
       for (int from = due.nextSetBit(0); from >= 0; from = due.nextSetBit(due.nextClearBit(from))) {
-        loader.load((long) from * CHUNK_BYTES, (due.nextClearBit(from) - from) * CHUNK_BYTES);
+        loader.load(
+            new Range((long) from * CHUNK_BYTES, (due.nextClearBit(from) - from) * CHUNK_BYTES));
       }
       due.or(use.loaded);
       use.loaded = due;
@@ -77,31 +76,12 @@ final class ScatteredReads {
     return use;
   }
 
-  /// Lets the device work on several small reads at a time, which plain reads would not.
-  static void readTogether(HostDisk disk, HostFile file, List<DiskFile.Piece> cold)
-      throws IOException {
-    int atOnce = disk.budget.pieceBytes(IoBudget.priority()) / IoBudget.OPERATION_BYTES;
-    for (int from = 0; from < cold.size(); from += atOnce) {
-      List<DiskFile.Piece> some = cold.subList(from, Math.min(cold.size(), from + atOnce));
-      disk.budget.spend(
-          Kind.READ,
-          some.stream().mapToLong(each -> each.target().remaining()).sum(),
-          () -> {
-            some.forEach(
-                each ->
-                    disk.optimizations.prefetch(
-                        file.name(), each.position(), each.target().remaining()));
-            return file.readAll(some);
-          });
-    }
-  }
-
-  private static int firstChunk(DiskFile.Piece piece) {
+  private static int firstChunk(Range piece) {
     return (int) (piece.position() / CHUNK_BYTES);
   }
 
-  private static int endChunk(DiskFile.Piece piece) {
-    return (int) Math.ceilDiv(piece.position() + piece.target().remaining(), CHUNK_BYTES);
+  private static int endChunk(Range piece) {
+    return (int) Math.ceilDiv(piece.end(), CHUNK_BYTES);
   }
 
   /// The recent reads of one file.
@@ -126,8 +106,8 @@ final class ScatteredReads {
     /// The cost of the wanted pieces if each were read alone.
     long costBytes;
 
-    void add(DiskFile.Piece piece) {
-      costBytes += Math.max(piece.target().remaining(), IoBudget.OPERATION_BYTES);
+    void add(Range piece) {
+      costBytes += Math.max(piece.size(), IoBudget.OPERATION_BYTES);
       wanted.set(firstChunk(piece));
     }
 

@@ -3,9 +3,8 @@ package barnabas.host.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.world.Disk.Priority;
-import barnabas.world.DiskFile.Piece;
+import barnabas.world.DiskFile.Range;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -48,14 +47,13 @@ final class ScatteredReadsTest {
   private void read(Priority priority, String path, int log) throws IOException {
     singleReads +=
         IoBudget.with(
-                priority, () -> reads.load(path, framesOf(log), (_, size) -> loadedBytes += size))
+                priority, () -> reads.load(path, framesOf(log), each -> loadedBytes += each.size()))
             .size();
   }
 
-  private static List<Piece> framesOf(int log) {
+  private static List<Range> framesOf(int log) {
     return IntStream.range(0, FILE_BYTES / FRAME_BYTES / LOGS)
-        .mapToObj(
-            i -> new Piece((i * LOGS + log) * (long) FRAME_BYTES, ByteBuffer.allocate(FRAME_BYTES)))
+        .mapToObj(i -> new Range((i * LOGS + log) * (long) FRAME_BYTES, FRAME_BYTES))
         .toList();
   }
 }
