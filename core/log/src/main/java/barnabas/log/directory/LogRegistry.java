@@ -43,7 +43,7 @@ public final class LogRegistry {
 
   /// A checkpoint costs several syncs per changed log. The byte threshold is therefore multiplied
   /// by one for every this many changed logs, up to a bound that keeps crash recovery short.
-  private static final int LOGS_PER_CHECKPOINT_BYTES = 100;
+  private static final int LOGS_PER_CHECKPOINT_BYTES = 25;
 
   private static final int CHECKPOINT_BYTES_TIMES_MAX = 4;
 
