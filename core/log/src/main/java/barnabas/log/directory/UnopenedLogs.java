@@ -119,8 +119,9 @@ final class UnopenedLogs implements Reclaim.User {
     List<LogId> due = new ArrayList<>();
     for (RecoveredLog log : logs.values()) {
       for (Backlog each : log.backlogs()) {
+        int bytes = log.segmentOf(each).size() - each.position();
         usage[0] =
-            usage[0].plus(new Reclaim.Usage(each.firstFile(), JournalFiles.NONE, 0, 1, false));
+            usage[0].plus(new Reclaim.Usage(each.firstFile(), JournalFiles.NONE, bytes, 1, false));
       }
       if (sorts && log.backlogBefore(wanted.sortedFile()) != null) {
         due.add(log.log());

@@ -105,7 +105,7 @@ final class Sorter {
     if (!from.files().isEmpty()) {
       // The last run may have ended before an erasure.
       loop.post(() -> deleted(0));
-      loop.post(this::pollSoon);
+      loop.post(this::reclaim);
     }
   }
 
@@ -125,6 +125,11 @@ final class Sorter {
   /// immutable.
   long unsortedBytes() {
     return usage.unsortedBytes();
+  }
+
+  /// Whether the last reclaim has found the disk full. Callable on any thread.
+  boolean lacksSpace() {
+    return usage.lacksSpace();
   }
 
   /// The number of the first file that may still get a durable group.
@@ -222,12 +227,18 @@ final class Sorter {
   }
 
   private boolean wantsToSort() {
+    boolean isWorthIt =
+        hasClosedFiles()
+            && (files.usedBytes() >= settings.fileBytesMax()
+                || (!hasJustSorted
+                    && files.usedBytes() >= (long) usage.segments() * SEGMENT_BYTES));
     return !owner.isBusy()
         && !owner.isDrained()
-        && hasClosedFiles()
-        && (polls >= POLLS_MAX
-            || files.usedBytes() >= settings.fileBytesMax()
-            || (!hasJustSorted && files.usedBytes() >= (long) usage.segments() * SEGMENT_BYTES));
+        && (isWorthIt || (polls >= POLLS_MAX && hasWork()));
+  }
+
+  private boolean hasWork() {
+    return hasClosedFiles() || usage.unsortedBytes() > 0;
   }
 
   /// Whether sorting is needed for disk space, an erasure or a rollback.
@@ -305,7 +316,7 @@ final class Sorter {
   }
 
   private void pollSoon() {
-    if (!isPollDue && (hasClosedFiles() || usage.lacksSpace())) {
+    if (!isPollDue && (hasWork() || usage.lacksSpace())) {
       isPollDue = true;
       loop.after(
           POLL_MS,

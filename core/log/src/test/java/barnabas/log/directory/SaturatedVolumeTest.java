@@ -51,6 +51,22 @@ final class SaturatedVolumeTest {
   }
 
   @Test
+  void anIdleJournalSortsAllOfItsBacklog() {
+    w.finalized = true;
+    createLogs(50);
+    for (int i = 0; i < 53; i++) {
+      appendToAll(8 * BATCH_BYTES);
+    }
+    w.checkpoint();
+    assertThat(CrashCycle.files(w.medium())).anyMatch(path -> path.endsWith(".extents"));
+
+    w.world.runFor(60_000);
+
+    assertThat(w.node.meter().value("journal_unsorted_bytes", "directory", "d0")).isZero();
+    assertThat(CrashCycle.files(w.medium())).noneMatch(path -> path.endsWith(".extents"));
+  }
+
+  @Test
   void aCheckpointDoesNotWaitBehindAllFlushesForEachLog() {
     w.cache = w.cache.withBytesMax(16 << 20);
     createLogs(300);
