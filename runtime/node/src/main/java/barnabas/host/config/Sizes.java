@@ -96,8 +96,8 @@ public record Sizes(
 
   /// One line for the start's output.
   public String description() {
-    return "heap %d MiB, write cache %d MiB, requests %d MiB, journal %d MiB"
-        .formatted(heapBytes >> 20, cacheBytes >> 20, requestBytes >> 20, journalBytes >> 20);
+    return "heap %d MiB, write cache %d MiB, requests %d MiB"
+        .formatted(heapBytes >> 20, cacheBytes >> 20, requestBytes >> 20);
   }
 
   private static long cacheBytes(Machine machine) {

@@ -84,8 +84,8 @@ class SizesTest {
                 "log.cache.bytes", "52428800",
                 "log.journal.bytes", "536870912"));
 
-    assertThat(sizes.description())
-        .isEqualTo("heap 128 MiB, write cache 50 MiB, requests 100 MiB, journal 512 MiB");
+    assertThat(sizes.description()).isEqualTo("heap 128 MiB, write cache 50 MiB, requests 100 MiB");
+    assertThat(sizes.journalBytes()).isEqualTo(512 << 20);
   }
 
   @Test

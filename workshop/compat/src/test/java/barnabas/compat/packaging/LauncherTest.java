@@ -144,7 +144,7 @@ class LauncherTest {
         """);
 
     assertThat(run("C", script).output())
-        .contains("uses up to  heap 1024 MiB, write cache 20 MiB, requests 128 MiB, journal ");
+        .contains("uses up to  heap 1024 MiB, write cache 20 MiB, requests 128 MiB");
   }
 
   @Test
