@@ -178,7 +178,7 @@ record DamagedNode(
       assertThat(refusal).contains("empty this log directory");
       disk.become(SimMedium.Image.EMPTY);
     } else if (file.equals("journal")) {
-      assertThat(refusal).contains("create an empty one");
+      assertThat(refusal).contains("create the empty file 'journal.lost'");
       SimNode machine = nodes.machine(1);
       machine
           .disk(directory)
@@ -186,7 +186,7 @@ record DamagedNode(
               machine.loop("operator"),
               0,
               folder -> {
-                folder.makeFolders(file);
+                folder.open("journal.lost").close();
                 return file;
               },
               Outcome.of(_ -> {}, cause -> fail(cause)));

@@ -191,6 +191,9 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
       Segment segment = segments.holding(each.segmentBase());
       segment.tail(new SegmentTail(environment.cache(), log(), segment.extent(), each, this));
       segment.track(environment.journal());
+      if (each.isDoubted()) {
+        listener.damaged(segment.baseOffset(), segment.nextOffset());
+      }
     }
   }
 

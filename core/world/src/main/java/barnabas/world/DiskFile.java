@@ -55,7 +55,8 @@ public interface DiskFile extends ReadableFile {
     return read(position, target);
   }
 
-  /// Grows the file to `size` bytes of undefined content, which take their space on the disk.
+  /// Grows the file to `size` bytes of undefined content, which take their space on the disk. If it
+  /// has that size already, its holes get their space, where the platform can do that.
   default void allocate(long size) throws IOException {
     resize(size);
   }

@@ -50,7 +50,7 @@ final class StoredLogs implements AutoCloseable {
 
   /// @throws ToolFailure if it is not a log directory, or is in use
   static StoredLogs open(Path root) throws IOException {
-    Closeable lock = lock(root, "stop that broker first, or inspect a copy");
+    Closeable lock = lock(root, "stop that broker first, or inspect a snapshot of its disk");
     return new StoredLogs(root, new ReadOnlyFolder(root), lock);
   }
 

@@ -288,7 +288,7 @@ public final class ActivityMonitor {
             new DiskUsage.Reading(
                 disk.path(),
                 shard.isOffline(disk.path()),
-                disk.space(),
+                shard.space(disk),
                 process.deviceLoad(disk.path())));
       }
       NodeReading node =

@@ -25,6 +25,7 @@ import barnabas.replica.Partitions;
 import barnabas.replica.model.Placement;
 import barnabas.wire.ApiKey;
 import barnabas.wire.Uuid;
+import barnabas.world.Disk;
 import barnabas.world.HeapAccount;
 import barnabas.world.HeapBudget;
 import barnabas.world.HeapBudget.Share;
@@ -209,6 +210,13 @@ public final class Shard {
   public boolean isOffline(String directory) {
     LogRegistry registry = logs.registry(directory);
     return registry != null && registry.offline() != null;
+  }
+
+  /// See [LogRegistry#space].
+  public Disk.Space space(Disk disk) {
+    return logs.registry(disk.path()) instanceof LogRegistry registry
+        ? registry.space()
+        : disk.space();
   }
 
   /// Whether it is to get no new replicas.

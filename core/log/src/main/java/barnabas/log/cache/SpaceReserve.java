@@ -1,14 +1,11 @@
 package barnabas.log.cache;
 
 import barnabas.log.file.Lanes;
-import barnabas.log.file.LogFiles;
+import barnabas.log.file.ReserveFile;
 import barnabas.world.Disk;
-import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import barnabas.world.Loop;
 import barnabas.world.Outcome;
-import barnabas.world.ResourceExhaustion;
-import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +20,7 @@ final class SpaceReserve {
 
   private final Loop loop;
   private final Disk disk;
+  private final ReserveFile file;
   private long shareBytes;
 
   /// The bytes that flushes have needed since the last growth.
@@ -33,7 +31,8 @@ final class SpaceReserve {
   /// The share as the lane's tasks know it. Owned by the lane.
   private long laneShareBytes;
 
-  SpaceReserve(Loop loop, Disk disk) {
+  SpaceReserve(Loop loop, Disk disk, ReserveFile file) {
+    this.file = file;
     this.loop = loop;
     this.disk = disk;
   }
@@ -54,7 +53,11 @@ final class SpaceReserve {
     disk.run(
         loop,
         Lanes.RESERVE,
-        folder -> extend(folder, bytes),
+        folder -> {
+          file.claim(folder, bytes);
+          laneShareBytes += bytes;
+          return bytes;
+        },
         Outcome.of(
             added -> {
               shareBytes += added;
@@ -68,7 +71,7 @@ final class SpaceReserve {
   }
 
   /// Frees space from this loop's share while a write finds the disk full: another writer may take
-  /// what is freed. The shares of other loops stay, since their appends count on them.
+  /// what is freed.
   ///
   /// @param write returns false if the disk is full
   /// @param outcome receives false if the whole share was not enough
@@ -85,12 +88,14 @@ final class SpaceReserve {
         folder -> {
           long total = 0;
           while (true) {
-            boolean written = write.run(folder);
-            long freed = written ? 0 : shrink(folder, Math.min(stepBytes(bytes), laneShareBytes));
-            laneShareBytes -= freed;
-            total += freed;
-            if (freed == 0) {
-              return new Spent(total, written);
+            if (write.run(folder)) {
+              return new Spent(total, true);
+            }
+            ReserveFile.Freed freed = file.free(folder, stepBytes(bytes), laneShareBytes);
+            laneShareBytes -= freed.ofShare();
+            total += freed.ofShare();
+            if (freed.bytes() == 0) {
+              return new Spent(total, false);
             }
           }
         },
@@ -121,42 +126,6 @@ final class SpaceReserve {
 
   private static long stepBytes(int bytes) {
     return bytes + 2L * Folder.SECTOR_BYTES;
-  }
-
-  private long extend(Folder folder, long bytes) throws IOException {
-    DiskFile file = folder.open(LogFiles.RESERVE);
-    try {
-      long size = file.size();
-      try {
-        file.allocate(size + bytes);
-      } catch (IOException cause) {
-        file.resize(size);
-        throw cause;
-      }
-      laneShareBytes += bytes;
-      return bytes;
-    } finally {
-      file.close();
-    }
-  }
-
-  /// @return the bytes that were freed
-  private static long shrink(Folder folder, long bytes) throws IOException {
-    try {
-      DiskFile file = folder.open(LogFiles.RESERVE);
-      try {
-        long size = file.size();
-        file.resize(Math.max(0, size - bytes));
-        return Math.min(size, bytes);
-      } finally {
-        file.close();
-      }
-    } catch (IOException cause) {
-      if (!ResourceExhaustion.causedBy(cause)) {
-        throw cause;
-      }
-      return 0;
-    }
   }
 
   private record Spent(long bytes, boolean written) {}

@@ -1,6 +1,7 @@
 package barnabas.log.cache;
 
 import barnabas.log.file.JournalFiles;
+import barnabas.log.file.ReserveFile;
 import barnabas.world.Disk;
 import barnabas.world.Folder;
 import barnabas.world.Invariant;
@@ -96,7 +97,12 @@ public final class WriteCache {
 
   /// @param failed takes the directory offline
   public WriteCache(
-      Loop loop, Disk disk, CacheSettings settings, Meter meter, Consumer<IOException> failed) {
+      Loop loop,
+      Disk disk,
+      ReserveFile reserveFile,
+      CacheSettings settings,
+      Meter meter,
+      Consumer<IOException> failed) {
     this.loop = loop;
     this.settings = settings;
     this.pool = new PagePool(loop, disk, settings);
@@ -106,7 +112,7 @@ public final class WriteCache {
     this.failed = failed;
     this.waits = meter.counter("log_cache_waits", "directory", disk.path());
     this.flushedBytes = meter.counter("log_cache_flushed_bytes", "directory", disk.path());
-    this.reserve = new SpaceReserve(loop, disk);
+    this.reserve = new SpaceReserve(loop, disk, reserveFile);
     this.flusher = new Flusher(loop, disk, settings.flushBytes(), reserve, failed);
     pool.onRelease(this::resumeSoon);
   }

@@ -6,6 +6,7 @@ import barnabas.log.file.Checkpoint;
 import barnabas.log.file.Lanes;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogSummary;
+import barnabas.log.file.ReserveFile;
 import barnabas.log.journal.Journal;
 import barnabas.log.recovery.DirectoryRecovery;
 import barnabas.log.recovery.RecoveredLog;
@@ -45,6 +46,7 @@ public final class LogDirectory {
   private final Loop loop;
   private final LogDirectorySettings settings;
   private final Journal journal;
+  private final ReserveFile reserve = new ReserveFile();
   private final Compactor compactor;
   private final boolean clean;
   private final Randomness randomness;
@@ -87,7 +89,7 @@ public final class LogDirectory {
     this.futures = from.futures();
     this.journal = new Journal(from.journal(), disk, loop, settings.journal(), meter);
     var summaries = new SummaryStore(loop, disk, from.slots(), this::offline);
-    var cache = new WriteCache(loop, disk, settings.cache(), meter, this::offline);
+    var cache = new WriteCache(loop, disk, reserve, settings.cache(), meter, this::offline);
     this.unopened = new UnopenedLogs(loop, cache, journal, from.logs());
     journal.add(unopened);
     this.table = new LogTable(loop, disk, from, unopened, summaries, this::checkpoint);
@@ -222,7 +224,8 @@ public final class LogDirectory {
     owner.post(
         () -> {
           LogRegistry registry =
-              new LogRegistry(new Inbox(), owner, disk, journal, new Jitter(seed), meter, settings);
+              new LogRegistry(
+                  new Inbox(), owner, disk, journal, reserve, new Jitter(seed), meter, settings);
           loop.post(() -> keep(registry));
           made.accept(registry);
         });

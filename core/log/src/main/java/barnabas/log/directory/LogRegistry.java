@@ -14,6 +14,7 @@ import barnabas.log.file.Checkpoint;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogSummary;
 import barnabas.log.file.LogTasks;
+import barnabas.log.file.ReserveFile;
 import barnabas.log.journal.Journal;
 import barnabas.log.readiness.Need;
 import barnabas.log.recovery.LogCreation;
@@ -41,12 +42,6 @@ import org.jspecify.annotations.Nullable;
 /// that loop.
 public final class LogRegistry {
 
-  /// A checkpoint costs several syncs per changed log. The byte threshold is therefore multiplied
-  /// by one for every this many changed logs, up to a bound that keeps crash recovery short.
-  private static final int LOGS_PER_CHECKPOINT_BYTES = 25;
-
-  private static final int CHECKPOINT_BYTES_TIMES_MAX = 4;
-
   private final RegistryListener directory;
   private final LogEnvironment environment;
   private final LogDirectorySettings settings;
@@ -57,6 +52,7 @@ public final class LogRegistry {
   private final TreeMap<LogId, PartitionLog> withFiles = new TreeMap<>();
 
   private final RegistryCompactions compactions;
+  private final Journal journal;
   private final LogLoader loader;
   private final LogUnloader unloader;
   private final DueLogs dueLogs;
@@ -65,7 +61,7 @@ public final class LogRegistry {
   private final CreationQueue creations;
   private final ProducerLimit producerLimit;
   private final Meter.Counter repairs;
-  private long bytesSinceCheckpoint;
+  private final CheckpointTrigger checkpointTrigger;
   private @Nullable Refusal offline;
 
   LogRegistry(
@@ -73,10 +69,14 @@ public final class LogRegistry {
       Loop loop,
       Disk disk,
       Journal journal,
+      ReserveFile reserve,
       Randomness randomness,
       Meter meter,
       LogDirectorySettings settings) {
     this.directory = directory;
+    this.journal = journal;
+    this.checkpointTrigger =
+        new CheckpointTrigger(settings.checkpointBytes(), () -> dirtyLogs().size());
     this.afterRecovery = new RecoveryCheckpoint(loop, directory);
     this.repairs = meter.counter("log_repairs");
     this.settings = settings;
@@ -86,7 +86,7 @@ public final class LogRegistry {
     this.loader = new LogLoader(this, directory, creations, meter.counter("log_loads"));
     this.unloader = new LogUnloader(loop, settings.unload(), log -> () -> compactionDueMs(log));
     this.dueLogs = new DueLogs(this, settings.retentionIntervalMs());
-    var cache = new WriteCache(loop, disk, settings.cache(), meter, this::failed);
+    var cache = new WriteCache(loop, disk, reserve, settings.cache(), meter, this::failed);
     this.environment =
         new LogEnvironment(
             loop,
@@ -361,6 +361,13 @@ public final class LogRegistry {
     return withFiles.size();
   }
 
+  /// The disk's space. None is free while appends are refused, although sorting frees some for
+  /// moments.
+  public Disk.Space space() {
+    Disk.Space space = disk().space();
+    return journal.lacksSpace() ? new Disk.Space(0, space.totalBytes()) : space;
+  }
+
   /// A view of the logs after one in id order; of all for null.
   Collection<PartitionLog> logsAfter(@Nullable LogId log) {
     return (log == null ? logs : logs.tailMap(log, false)).values();
@@ -375,7 +382,7 @@ public final class LogRegistry {
   void snapshot(int atOnce, boolean periodic, Consumer<Map<LogId, Checkpoint.Entry>> captured) {
     var checkpoint = new RegistryCheckpoint(this, dirtyLogs(), atOnce, captured);
     if (!(periodic && checkpoint.postponeSome())) {
-      bytesSinceCheckpoint = 0;
+      checkpointTrigger.reset();
     }
     checkpoint.advance();
   }
@@ -444,13 +451,7 @@ public final class LogRegistry {
 
     @Override
     public void appended(int bytes) {
-      long before = bytesSinceCheckpoint / settings.checkpointBytes();
-      bytesSinceCheckpoint += bytes;
-      long times = bytesSinceCheckpoint / settings.checkpointBytes();
-      if (times > before
-          && times
-              >= Math.min(
-                  dirtyLogs().size() / LOGS_PER_CHECKPOINT_BYTES, CHECKPOINT_BYTES_TIMES_MAX)) {
+      if (checkpointTrigger.appended(bytes)) {
         directory.checkpointSoon();
       }
     }

@@ -5,4 +5,13 @@ package barnabas.log.file;
 ///
 /// @param position where it begins, which is the size of the file
 /// @param firstFile the number of the journal's file that has its first byte
-public record Backlog(long segmentBase, int position, long firstFile) {}
+/// @param isDoubted whether some of its files may be gone, so that its batches should be checked
+public record Backlog(long segmentBase, int position, long firstFile, boolean isDoubted) {
+  public Backlog(long segmentBase, int position, long firstFile) {
+    this(segmentBase, position, firstFile, false);
+  }
+
+  public Backlog doubted() {
+    return new Backlog(segmentBase, position, firstFile, true);
+  }
+}

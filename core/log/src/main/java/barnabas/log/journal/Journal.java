@@ -108,6 +108,12 @@ public final class Journal {
     inbox.foundDamage();
   }
 
+  /// Whether appends are refused for lack of disk space, as of the last second. Callable on any
+  /// loop.
+  public boolean lacksSpace() {
+    return sorter.lacksSpace();
+  }
+
   /// Calls `listener` on `owner` if the journal fails, once. Callable on any loop.
   public void onFailure(Loop owner, Consumer<IOException> listener) {
     loop.post(

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// The caller calls [#open], then [#forEach] to add each batch to its segment, then recovers and
 /// syncs those files, and finally calls [#finish].
 public final class JournalReplay {
+
   private static final String NEW_FILE = JournalFormat.FILE + ".new";
 
   /// How many maximum group lengths to search after a corrupt group for a later one: the next group
@@ -88,19 +89,12 @@ public final class JournalReplay {
     }
     var replay = new JournalReplay(folder, folder.openDurable(JournalFormat.FILE), settings);
     JournalHeader head = replay.head;
-    if (!folder.exists(JournalFiles.FOLDER) && replay.needsFiles()) {
-      replay.file.close();
-      throw new IOException(
-          "the folder '%s' is missing, which has the only copy here of the records that are not sorted. Put it back, or create an empty one to give them up"
-              .formatted(JournalFiles.FOLDER));
-    }
+
     if (!head.isOfRing() && !head.clean()) {
       // Its last write may have failed, and the deletions rely on it.
       head.write(replay.file, Folder.alignedBuffer(Folder.SECTOR_BYTES));
     }
-    for (long number :
-        JournalFiles.list(folder)
-            .headSet(head.isOfRing() ? JournalFiles.NONE : head.oldestFile())) {
+    for (long number : JournalFiles.list(folder).headSet(replay.oldestFile())) {
       folder.delete(JournalFiles.path(number));
     }
     return replay;
@@ -159,6 +153,16 @@ public final class JournalReplay {
     return head.clean();
   }
 
+  /// The journal has freed the files before this number.
+  public long oldestFile() {
+    return head.isOfRing() ? JournalFiles.NONE : head.oldestFile();
+  }
+
+  /// Ends a replay that will not be finished.
+  public void close() {
+    file.close();
+  }
+
   /// Whether the header proves that the directory has had a checkpoint. That is so if the journal
   /// was used and then stopped cleanly, because a clean stop writes a checkpoint first. Unlike the
   /// clean-shutdown marker, this proof survives an interrupted start. A start position above 0
@@ -202,7 +206,8 @@ public final class JournalReplay {
     return new EndMark(0, group).isBehind(folder, JournalFormat.END_FILE);
   }
 
-  private boolean needsFiles() throws IOException {
+  /// Whether the header shows that the folder of the files has had groups.
+  public boolean needsFiles() throws IOException {
     return !head.isOfRing()
         && (head.oldestFile() < JournalFiles.number(head.startPosition())
             || (!head.clean() && lacksGroupsFrom(head.startGroup())));

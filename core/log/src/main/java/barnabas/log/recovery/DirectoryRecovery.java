@@ -1,10 +1,10 @@
 package barnabas.log.recovery;
 
 import barnabas.log.file.Checkpoint;
-import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
+import barnabas.log.file.ReserveFile;
 import barnabas.log.file.SegmentSwap;
 import barnabas.log.file.SummaryFile;
 import barnabas.log.journal.JournalFrame;
@@ -40,6 +40,7 @@ public final class DirectoryRecovery {
   private final Folder folder;
   private final JournalSettings settings;
   private final long journalRunId;
+  private Set<LogId> lackingFiles = Set.of();
 
   public DirectoryRecovery(Folder folder, JournalSettings settings, long journalRunId) {
     this.folder = folder;
@@ -76,8 +77,7 @@ public final class DirectoryRecovery {
   public Progress run() throws IOException {
     var evidence = new DirectoryEvidence(folder, LOG);
     Checkpoint.removeCleanMark(folder);
-    // The replay may need this space.
-    LogTasks.deleteIfThere(folder, LogFiles.RESERVE);
+    ReserveFile.takeOver(folder, settings.fileBytesMin(), evidence.logs().size());
     for (DirectoryEvidence.Leftover each : evidence.leftovers()) {
       delete(each);
     }
@@ -91,6 +91,12 @@ public final class DirectoryRecovery {
     SharedSync syncs = folder.shareSyncs(evidence.isMarkedClean() ? 0 : evidence.logs().size());
     long floor = evidence.highestFloor();
     JournalReplay journal = JournalReplay.open(folder, settings, 1 + floor);
+    try {
+      lackingFiles = new MissingFiles(folder).check(List.copyOf(evidence.logs()), journal);
+    } catch (IOException cause) {
+      journal.close();
+      throw cause;
+    }
     var writes = new ReplayedWrites(folder);
     journal.forEach((frame, payload) -> replay(evidence, writes, frame, payload));
     journal.sync();
@@ -136,6 +142,8 @@ public final class DirectoryRecovery {
       evidence.addLoaded(each.getKey(), each.getValue());
     }
     Map<LogId, RecoveredLog> logs = recoverLogs(evidence, syncs);
+    lackingFiles.forEach(
+        log -> logs.computeIfPresent(log, (_, found) -> found.withDoubtedBacklogs()));
     Set<LogId> checkpointed = storeCheckpoint(evidence, logs);
     return new Recovered(
         journal.finish(journalRunId, floor),

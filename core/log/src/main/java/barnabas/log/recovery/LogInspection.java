@@ -42,6 +42,7 @@ public final class LogInspection {
   private final Folder stored;
   private final SmallLogFolders folder;
   private @Nullable DirectoryEvidence directory;
+  private @Nullable MissingFiles missingFiles;
   private boolean checkpointLost;
   private @Nullable Map<LogId, Checkpoint.Entry> checkpoint;
 
@@ -119,7 +120,8 @@ public final class LogInspection {
           LogEvidence.ofSynced(sources(log), List.of()),
           all.lostEnds().folders().getOrDefault(log, 0L));
     }
-    List<String> names = folder.list(log.folderName());
+    List<String> names = new ArrayList<>(folder.list(log.folderName()));
+    names.addAll(MissingFiles.lackingSegments(LogListing.of(names)));
     LogEvidence evidence =
         all.logs().contains(log)
             ? all.of(log, names)
@@ -195,6 +197,8 @@ public final class LogInspection {
       faults.add(PurgedFile.NAME + ": damaged");
     }
     faults.addAll(ProducerFiles.faults(folder, log));
+    missingFiles = missingFiles == null ? new MissingFiles(folder) : missingFiles;
+    faults.addAll(missingFiles.faults(log));
     return faults;
   }
 

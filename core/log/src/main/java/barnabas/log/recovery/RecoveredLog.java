@@ -65,15 +65,20 @@ public record RecoveredLog(
   ///
   /// @param rest null if the segment is sorted
   public RecoveredLog withBacklog(Backlog before, @Nullable Backlog rest) {
-    List<Backlog> left =
-        backlogs.stream()
-            .flatMap(each -> Stream.ofNullable(each.equals(before) ? rest : each))
-            .toList();
+    return withBacklogs(
+        backlogs.stream().flatMap(each -> Stream.ofNullable(each.equals(before) ? rest : each)));
+  }
+
+  RecoveredLog withDoubtedBacklogs() {
+    return withBacklogs(backlogs.stream().map(Backlog::doubted));
+  }
+
+  private RecoveredLog withBacklogs(Stream<Backlog> others) {
     return new RecoveredLog(
         log,
         facts,
         segments,
-        left,
+        others.toList(),
         endOffset,
         checkpoint,
         epochs,

@@ -8,6 +8,7 @@ import barnabas.log.ReadResult;
 import barnabas.log.directory.LogWorld;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.ReserveFile;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.DiskFaults.Fault;
 import barnabas.sim.ports.DiskFaults.Kind;
@@ -247,13 +248,19 @@ final class WriteCacheTest {
 
   @Test
   void aStalledFlushLeavesTheReserveOfOtherLoops() throws IOException {
-    var other = new SpaceReserve(w.loop(), w.registry.disk());
+    w.stop();
+    var file = new ReserveFile();
+    var own = new SpaceReserve(w.loop(), w.registry.disk(), file);
+    var other = new SpaceReserve(w.loop(), w.registry.disk(), file);
+    w.onLoop(() -> own.grow(50_000, 0, Outcome.of(_ -> {}, LogWorld::fail)));
     w.onLoop(() -> other.grow(100_000, 0, Outcome.of(_ -> {}, LogWorld::fail)));
     w.until(() -> other.usableBytes() > 0);
-    w.medium().capacity(0);
+    List<Boolean> written = new ArrayList<>();
 
-    w.checkpoint();
+    w.onLoop(() -> own.spend(1_000, _ -> false, Outcome.of(written::add, LogWorld::fail)));
+    w.until(() -> !written.isEmpty());
 
+    assertThat(written).containsExactly(false);
     assertThat(w.medium().size(LogFiles.RESERVE)).isEqualTo(100_000);
   }
 

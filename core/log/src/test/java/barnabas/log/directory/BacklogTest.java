@@ -15,12 +15,15 @@ import barnabas.log.journal.JournalRig;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.DiskFaults.Kind;
 import barnabas.sim.ports.DiskFaults.Operation;
+import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimTuning;
 import barnabas.world.Outcome;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -61,11 +64,7 @@ final class BacklogTest {
     appendToBoth(100);
     assertAllRecords(600);
 
-    switch (end) {
-      case STOP -> w.exit();
-      case KILL -> w.node.kill();
-      case POWER_CUT -> w.node.cutPower();
-    }
+    end(end);
     w.start();
     w.open(LogWorld.LOG);
 
@@ -118,9 +117,13 @@ final class BacklogTest {
       w.world.runFor(1_000);
     }
     int count = (int) w.log.safeOffset();
+    w.medium().capacity(w.medium().usedBytes() + 1_000);
+    w.world.runFor(2_000);
+    assertThat(w.registry.space().freeBytes()).isZero();
 
     delete(OTHER);
     w.world.runFor(10_000);
+    assertThat(w.registry.space().freeBytes()).isPositive();
     for (int i = 0; i < 500; i++) {
       w.appendSynced(LogWorld.value(count + i, VALUE_BYTES));
     }
@@ -165,6 +168,117 @@ final class BacklogTest {
     w.start();
     w.open(LogWorld.LOG);
     assertAllRecords(200);
+  }
+
+  @ParameterizedTest
+  @EnumSource(CrashCycle.End.class)
+  void aStartWithoutAnyOneFileOfABacklogIsRefusedUntilThatIsBack(CrashCycle.End end)
+      throws IOException {
+    appendToBoth(200);
+    w.checkpoint();
+    end(end);
+    SimMedium.Image whole = w.medium().image();
+    List<String> files = filesWithRecords();
+    assertThat(files).hasSizeGreaterThan(2);
+
+    for (String file : files) {
+      w.medium().lose(file);
+      assertThatThrownBy(w::start).hasStackTraceContaining("the file " + file + " is missing");
+      w.medium().revert(file, whole);
+    }
+
+    w.start();
+    w.open(LogWorld.LOG);
+    assertAllRecords(200);
+  }
+
+  @Test
+  void recordsThatAreGivenUpAreKnownAsDamagedWithoutARead() throws IOException {
+    appendToBoth(200);
+    w.exit();
+    String file = filesWithRecords().get(1);
+    String text = ISO_8859_1.decode(w.medium().bytes(file)).toString();
+    w.medium().lose(file);
+    w.onDisk(
+        folder -> {
+          folder.open("journal.lost").close();
+          return true;
+        });
+
+    for (int start = 0; start < 2; start++) {
+      w.start();
+      w.open(LogWorld.LOG);
+      w.world.runFor(2_000);
+
+      assertThat(w.medium().exists("journal.lost")).isFalse();
+      assertThat(damagedOffsets())
+          .isEqualTo(
+              LongStream.range(0, 200)
+                  .filter(
+                      offset -> Pattern.compile("(?<![0-9])" + offset + ":x").matcher(text).find())
+                  .boxed()
+                  .toList());
+      w.exit();
+    }
+  }
+
+  @Test
+  void aLogsFolderFromBeforeTheSortingIsKnownAsDamagedWithoutARead() throws IOException {
+    appendToBoth(200);
+    w.exit();
+    SimMedium.Image older = w.medium().image();
+    w.journal = w.journal.withBusyShare(2);
+    w.start();
+    w.open(OTHER);
+    w.open(LogWorld.LOG);
+    w.world.runFor(120_000);
+    w.exit();
+    w.medium().revert(LogWorld.LOG.folderName(), older);
+
+    w.journal = w.journal.withBusyShare(0);
+    w.start();
+    w.open(LogWorld.LOG);
+    w.world.runFor(2_000);
+
+    assertThat(damagedOffsets()).hasSize(200);
+  }
+
+  @ParameterizedTest
+  @EnumSource(CrashCycle.End.class)
+  void aCopyWithoutTheEmptyFilesHasAllRecords(CrashCycle.End end) throws IOException {
+    appendToBoth(200);
+    w.checkpoint();
+    appendToBoth(20);
+    end(end);
+    String segment = LogFiles.segment(LogWorld.LOG, 0);
+    assertThat(w.medium().size(segment)).isZero();
+    w.medium().lose(segment);
+
+    w.start();
+    w.open(LogWorld.LOG);
+
+    assertAllRecords(220);
+  }
+
+  @ParameterizedTest
+  @EnumSource(CrashCycle.End.class)
+  void aFullDiskFreesItselfAlsoIfAnotherProgramTakesWhatAStartFrees(CrashCycle.End end)
+      throws IOException {
+    appendToBoth(1_000);
+    w.checkpoint();
+    end(end);
+    w.fillDisk();
+    w.start();
+    w.fillDisk();
+    w.open(LogWorld.LOG);
+
+    delete(OTHER);
+    w.world.runFor(10_000);
+
+    for (int i = 0; i < 500; i++) {
+      w.appendSynced(LogWorld.value(1_000 + i, VALUE_BYTES));
+    }
+    assertAllRecords(1_500);
   }
 
   @Test
@@ -323,6 +437,32 @@ final class BacklogTest {
     List<LogId> deleted = new ArrayList<>();
     w.onLoop(() -> w.registry.delete(log, Outcome.of(deleted::add, LogWorld::fail)));
     w.until(() -> !deleted.isEmpty());
+  }
+
+  private void end(CrashCycle.End end) {
+    switch (end) {
+      case STOP -> w.exit();
+      case KILL -> w.node.kill();
+      case POWER_CUT -> w.node.cutPower();
+    }
+  }
+
+  private List<String> filesWithRecords() throws IOException {
+    List<String> files = new ArrayList<>();
+    for (String path : JournalRig.journalFiles(w.medium())) {
+      if (ISO_8859_1.decode(w.medium().bytes(path)).toString().contains(":xxx")) {
+        files.add(path);
+      }
+    }
+    return files;
+  }
+
+  private List<Long> damagedOffsets() {
+    return w.log.damages().stream()
+        .flatMap(each -> LongStream.range(each.fromOffset(), each.toOffset()).boxed())
+        .sorted()
+        .distinct()
+        .toList();
   }
 
   private void assertAllRecords(int count) {

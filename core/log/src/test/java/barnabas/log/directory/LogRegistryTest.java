@@ -16,17 +16,17 @@ final class LogRegistryTest {
 
   @Test
   void logsThatHaveNotChangedDelayNoCheckpoint() {
-    assertThat(timesUntilCheckpoint(300, 199)).isEqualTo(1);
+    assertThat(timesUntilCheckpoint(300, 49)).isEqualTo(1);
   }
 
   @Test
-  void aCheckpointWaitsOnceForEachHundredChangedLogs() {
-    assertThat(timesUntilCheckpoint(300, 300)).isEqualTo(3);
+  void aCheckpointWaitsOnceForEach25ChangedLogs() {
+    assertThat(timesUntilCheckpoint(75, 75)).isEqualTo(3);
   }
 
   @Test
   void aCheckpointWaitsFourTimesAtMost() {
-    assertThat(timesUntilCheckpoint(500, 500)).isEqualTo(4);
+    assertThat(timesUntilCheckpoint(125, 125)).isEqualTo(4);
   }
 
   @Test

@@ -4,6 +4,7 @@ import barnabas.log.cache.CacheSettings;
 import barnabas.log.cache.WriteCache;
 import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.ReserveFile;
 import barnabas.sim.ports.SimLoop;
 import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimNode;
@@ -134,7 +135,8 @@ public final class JournalRig {
 
   private JournalWriter writer(SimLoop loop, Disk disk) {
     return journal.writer(
-        loop, new WriteCache(loop, disk, SMALL_CACHE, node.meter(), failures::add));
+        loop,
+        new WriteCache(loop, disk, new ReserveFile(), SMALL_CACHE, node.meter(), failures::add));
   }
 
   /// A file whose entries are written when it is synced. A failure abandons the journal.

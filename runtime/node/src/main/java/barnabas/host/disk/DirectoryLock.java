@@ -17,6 +17,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// An exclusive lock on a log directory: an operating system lock on the file `.lock`, released
 /// however the process ends. The file holds the process id.
 public final class DirectoryLock {
+  /// A file system may want more free space than a write takes.
+  private static final int FREED_BYTES = 1 << 20;
 
   private static final String FILE = ".lock";
 
@@ -61,9 +63,12 @@ public final class DirectoryLock {
         writePid(lock.channel);
       } catch (IOException e) {
         // The last process may have left a reserve on a full disk.
-        if (!ResourceExhaustion.causedBy(e)
-            || !Files.deleteIfExists(directory.resolve(LogFiles.RESERVE))) {
+        Path reserve = directory.resolve(LogFiles.RESERVE);
+        if (!ResourceExhaustion.causedBy(e) || !Files.exists(reserve)) {
           throw e;
+        }
+        try (FileChannel file = FileChannel.open(reserve, StandardOpenOption.WRITE)) {
+          file.truncate(Math.max(0, file.size() - FREED_BYTES));
         }
         writePid(lock.channel);
       }

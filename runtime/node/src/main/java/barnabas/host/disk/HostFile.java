@@ -270,8 +270,9 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
   public void allocate(long size) throws IOException {
     try {
       long before = size();
-      if (size - before >= PREALLOCATED_BYTES_MIN) {
-        disk.optimizations.allocate(name(), before, size - before);
+      long from = size == before ? 0 : before;
+      if (size - from >= PREALLOCATED_BYTES_MIN) {
+        disk.optimizations.allocate(name(), from, size - from);
       }
       Filler.extend(channel, size);
     } finally {

@@ -71,7 +71,7 @@ public final class NodeProblems {
             diskSubject(nodeId, path),
             "%s is full (%s usable)".formatted(directory, Sizes.format(usableBytes)),
             "its volume has no space left",
-            "Writes to it fail until space is freed. './barnabas cluster disks' shows the sizes, and './barnabas topics trim' deletes records.");
+            "Writes to it fail until space is freed. './barnabas cluster disks' shows the sizes, and './barnabas topics trim' deletes records. If that frees nothing, free 100 MiB of other files or move replicas to another disk, so that the journal can be sorted.");
   }
 
   /// One problem for each topic with damaged objects, and one for each with delayed uploads.

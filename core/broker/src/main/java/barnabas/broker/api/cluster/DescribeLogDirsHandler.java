@@ -118,7 +118,7 @@ record DescribeLogDirsHandler(ApiContext apis) implements Handler {
     if (apis.shard().isOffline(disk.path())) {
       return result.withErrorCode(ErrorCode.KAFKA_STORAGE_ERROR.code());
     }
-    Disk.Space space = disk.space();
+    Disk.Space space = apis.shard().space(disk);
     return result
         .withTotalBytes(space.totalBytes())
         .withUsableBytes(space.freeBytes())

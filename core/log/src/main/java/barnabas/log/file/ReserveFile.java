@@ -1,0 +1,82 @@
+package barnabas.log.file;
+
+import barnabas.world.DiskFile;
+import barnabas.world.Folder;
+import java.io.IOException;
+
+/// The file `reserve`, which holds disk space for the loops of one directory. Each loop has a
+/// *share*; the rest of the file is what the last run has left. Owned by the tasks of
+/// [Lanes#RESERVE].
+public final class ReserveFile {
+  /// A start may write a sector of each of a log's indexes, and of their metadata.
+  private static final int START_BYTES_PER_LOG = 4 * Folder.SECTOR_BYTES;
+
+  private long sharesBytes;
+
+  /// Frees the part of the last run's reserve that a start may need. The rest stays: on a full disk
+  /// another program may take what is freed, and the journal could then never be sorted.
+  ///
+  /// @param journalFileBytes the size of the journal's next file
+  public static void takeOver(Folder folder, int journalFileBytes, int logCount)
+      throws IOException {
+    if (!folder.exists(JournalFiles.FOLDER)) {
+      // The replay of an earlier release's ring writes all its records again.
+      LogTasks.deleteIfThere(folder, LogFiles.RESERVE);
+    } else if (folder.openIfExists(LogFiles.RESERVE) instanceof DiskFile file) {
+      try {
+        long size = file.size();
+        long freed = Math.max(size / 16, journalFileBytes) + (long) START_BYTES_PER_LOG * logCount;
+        file.resize(Math.max(0, size - freed));
+        // A copy of the directory may have made the file sparse.
+        file.allocate(file.size());
+      } catch (IOException cause) {
+        LogTasks.full(cause);
+      } finally {
+        file.close();
+      }
+    }
+  }
+
+  /// Adds bytes to a share.
+  public void claim(Folder folder, long bytes) throws IOException {
+    DiskFile file = folder.open(LogFiles.RESERVE);
+    try {
+      long size = file.size();
+      try {
+        if (size < sharesBytes + bytes) {
+          file.allocate(sharesBytes + bytes);
+        }
+      } catch (IOException cause) {
+        file.resize(size);
+        throw cause;
+      }
+      sharesBytes += bytes;
+    } finally {
+      file.close();
+    }
+  }
+
+  /// The bytes that were freed, and how many of them were the caller's.
+  public record Freed(long bytes, long ofShare) {}
+
+  /// Frees up to so many bytes: first those of no share, then those of the caller's. The shares of
+  /// other loops stay, since their appends count on them.
+  public Freed free(Folder folder, long bytes, long shareBytes) throws IOException {
+    try {
+      DiskFile file = folder.open(LogFiles.RESERVE);
+      try {
+        long size = file.size();
+        long unowned = Math.max(0, size - sharesBytes);
+        long freed = Math.min(Math.min(bytes, size), unowned + shareBytes);
+        file.resize(size - freed);
+        sharesBytes -= Math.max(0, freed - unowned);
+        return new Freed(freed, Math.max(0, freed - unowned));
+      } finally {
+        file.close();
+      }
+    } catch (IOException cause) {
+      LogTasks.full(cause);
+      return new Freed(0, 0);
+    }
+  }
+}
