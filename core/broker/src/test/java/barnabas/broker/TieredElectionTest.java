@@ -98,6 +98,8 @@ final class TieredElectionTest {
 
     nodes.configure(ConfigResource.topic("t"), "remote.storage.enable", "false");
     nodes.submit(new ElectLeaders(true, null));
+    nodes.submit(
+        new MovePartitions(List.of(new MovePartitions.Wanted("t", 0, List.of(1))), true, "a test"));
     nodes.store.faults(SimObjectStore.Faults.NONE);
     nodes.world.runFor(10_000);
 
@@ -155,9 +157,43 @@ final class TieredElectionTest {
     topic.assertReadsFrom(10);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theObjectsStayWhileNoSecondReplicaHasReadTheOnlyLocalCopy(boolean forgetsHighWatermark)
+      throws IOException {
+    var topic = new TieredTopic(5, "min.insync.replicas", "1");
+    Nodes nodes = topic.nodes;
+    nodes.submit(
+        new MovePartitions(
+            List.of(new MovePartitions.Wanted("t", 0, List.of(4, 5))), true, "a test"));
+    topic.await(() -> nodes.state("t", 0).replicas().equals(List.of(4, 5)));
+    endTieringWithout(5, topic);
+    damage(nodes.machine(5).medium("data"), topic.id.topicId(), 100_000, false);
+    nodes.start(5);
+    nodes.await("the whole replica leads", () -> nodes.state("t", 0).leader() == 5);
+
+    nodes.kill(4);
+    if (forgetsHighWatermark) {
+      nodes.await("it is alone", () -> nodes.state("t", 0).isr().size() == 1);
+      nodes.stop(5);
+      nodes.configure(ConfigResource.topic("t"), "min.insync.replicas", "2");
+      nodes.machine(5).medium("data").lose("checkpoint");
+      nodes.start(5);
+    }
+    nodes.world.runFor(30_000);
+    nodes.start(4);
+    nodes.world.runFor(60_000);
+
+    topic.assertReadsFrom(0);
+    assertThat(nodes.state("t", 0).isr()).hasSize(2);
+  }
+
   /// Returns the only replica that has all records, which is stopped.
   private static int endTieringWithoutTheWholeReplica(TieredTopic topic) {
-    int whole = topic.leader() % 3 + 1;
+    return endTieringWithout(topic.leader() % 3 + 1, topic);
+  }
+
+  private static int endTieringWithout(int whole, TieredTopic topic) {
     topic.store.faults(SimObjectStore.Faults.OUTAGE);
     topic.write(60);
     topic.nodes.stop(whole);

@@ -301,7 +301,7 @@ final class Replica implements LocalReplica, RequestTimeouts.Waiting {
         resign(new Role.Elsewhere(), Leadership.NOT_LEADER);
         return;
       }
-      tiers.log().noteCommitted(tiers.pendingOffset());
+      tiers.log().noteCommitted(tiers.committedOffset());
       role = awaitsRemoteLog() ? firstRole() : role;
     }
   }

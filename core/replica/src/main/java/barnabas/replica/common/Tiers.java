@@ -88,6 +88,11 @@ public record Tiers(PartitionLog log, TierSettings settings, Leadership leadersh
     return Math.max(settings.enabled() ? pointer().endOffset() : 0, localStartOffset());
   }
 
+  /// The store shows that the records before this offset were committed, also while tiering ends.
+  public long committedOffset() {
+    return Math.max(pendingOffset(), isEnding() ? reliableEndOffset() : 0);
+  }
+
   /// See `LogListener.uploadedOffset`.
   public long uploadedOffset() {
     if (!settings.enabled() || (!settings.copying() && !hasRemoteRecords())) {

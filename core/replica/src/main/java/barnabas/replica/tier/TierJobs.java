@@ -104,10 +104,13 @@ final class TierJobs {
         : step;
   }
 
-  /// A replica counts as complete only if it, or the store, has all of the partition's records.
+  /// A replica counts as complete only if it, or the store, has all of the partition's records. The
+  /// leader's copy alone may have damage that no follower has found yet.
   private boolean needsObjects(LocalReplica leader, Tiers tiers) {
+    int copiesMin = Math.min(2, tiers.leadership().settledReplicas());
     return tiers.isEnding()
         && !(context.table().reviewStarts(leader) instanceof ReplicaStarts starts
+            && tiers.leadership().inSync().size() >= copiesMin
             && starts.completeMaxOffset() <= tiers.startOffset()
             && tiers.uploadedDamageEndOffset() <= tiers.startOffset());
   }
