@@ -17,6 +17,10 @@ final class ScatteredReads {
   private static final int CHUNK_BYTES = 128 << 10;
   private static final int FILES_MAX = 64;
 
+  /// The sorter shares the volume with the journal, which takes much of its bandwidth and few of
+  /// its operations. So an operation costs the sorter less than it costs a consumer.
+  private static final int SORTER_OPERATION_BYTES = IoBudget.OPERATION_BYTES / 4;
+
   /// The page cache is trusted for this long, and readers count as active.
   private static final long RECENT_NANOS = 10_000_000_000L;
 
@@ -86,8 +90,8 @@ final class ScatteredReads {
 
   /// The recent reads of one file.
   private static final class Use {
-    final Demand sorter = new Demand();
-    final Demand readers = new Demand();
+    final Demand sorter = new Demand(SORTER_OPERATION_BYTES);
+    final Demand readers = new Demand(IoBudget.OPERATION_BYTES);
     long usedNanos;
 
     /// The chunks in the page cache. It is replaced under this object's lock, and never changed.
@@ -106,13 +110,20 @@ final class ScatteredReads {
     /// The cost of the wanted pieces if each were read alone.
     long costBytes;
 
-    void add(Range piece) {
-      costBytes += Math.max(piece.size(), IoBudget.OPERATION_BYTES);
-      wanted.set(firstChunk(piece));
+    private final int operationBytes;
+
+    Demand(int operationBytes) {
+      this.operationBytes = operationBytes;
     }
 
+    void add(Range piece) {
+      costBytes += Math.max(piece.size(), operationBytes);
+      wanted.set(firstChunk(piece), endChunk(piece));
+    }
+
+    /// Not quite all bytes of the chunks are ever wanted, since groups have headers and padding.
     boolean isDense() {
-      return costBytes > 0 && costBytes >= (long) wanted.cardinality() * CHUNK_BYTES;
+      return costBytes > 0 && costBytes >= (long) wanted.cardinality() * CHUNK_BYTES * 3 / 4;
     }
   }
 }

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A file of the journal has the frames of 128 logs in turn.
 final class ScatteredReadsTest {
@@ -42,6 +44,33 @@ final class ScatteredReadsTest {
 
     assertThat(loadedBytes).isZero();
     assertThat(singleReads).isEqualTo(framesOf(7).size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 10})
+  void theSorterReadsLittleMoreThanTheFramesThatAreLeft(int tenthsLeft) throws IOException {
+    int frameBytes = 15 << 10;
+    long wantedBytes = 0;
+    long singleBytes = 0;
+    for (String path : List.of("a", "b", "c", "d")) {
+      for (int log = 0; log < 10 * tenthsLeft; log++) {
+        long first = (long) log * frameBytes;
+        List<Range> frames =
+            IntStream.range(0, 40)
+                .mapToObj(i -> new Range(first + i * 100L * frameBytes, frameBytes))
+                .toList();
+        wantedBytes += (long) frames.size() * frameBytes;
+        singleBytes +=
+            (long) frameBytes
+                * IoBudget.with(
+                        Priority.FLUSH,
+                        () -> reads.load(path, frames, each -> loadedBytes += each.size()))
+                    .size();
+      }
+    }
+
+    assertThat(loadedBytes + singleBytes).isLessThan(wantedBytes * 5 / 4);
+    assertThat(loadedBytes > singleBytes).isEqualTo(tenthsLeft == 10);
   }
 
   private void read(Priority priority, String path, int log) throws IOException {
