@@ -1,17 +1,14 @@
 package barnabas.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
 import barnabas.log.directory.FoundLog;
 import barnabas.log.recovery.Loss;
 import barnabas.metadata.command.ElectLeaders;
 import barnabas.metadata.image.ClusterImage;
 import barnabas.sim.ports.SimMedium;
-import barnabas.sim.ports.SimNode;
 import barnabas.wire.Problem;
 import barnabas.wire.ProblemKind;
-import barnabas.world.Outcome;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -179,18 +176,7 @@ record DamagedNode(
       disk.become(SimMedium.Image.EMPTY);
     } else if (file.equals("journal")) {
       assertThat(refusal).contains("create the empty file 'journal.lost'");
-      SimNode machine = nodes.machine(1);
-      machine
-          .disk(directory)
-          .run(
-              machine.loop("operator"),
-              0,
-              folder -> {
-                folder.open("journal.lost").close();
-                return file;
-              },
-              Outcome.of(_ -> {}, cause -> fail(cause)));
-      nodes.world.runFor(1_000);
+      disk.createEmpty("journal.lost");
     } else {
       disk.revert(file, SimMedium.Image.EMPTY);
     }

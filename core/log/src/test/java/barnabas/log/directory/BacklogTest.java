@@ -199,11 +199,7 @@ final class BacklogTest {
     String file = filesWithRecords().get(1);
     String text = ISO_8859_1.decode(w.medium().bytes(file)).toString();
     w.medium().lose(file);
-    w.onDisk(
-        folder -> {
-          folder.open("journal.lost").close();
-          return true;
-        });
+    w.medium().createEmpty("journal.lost");
 
     for (int start = 0; start < 2; start++) {
       w.start();

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// A simulated machine that runs one broker. Like a supervisor, it restarts the process after a
 /// delay whenever it ends. Owned by its cluster.
 public final class BrokerMachine {
+  private static final String GIVE_UP_FILE = "journal.lost";
+
   private static final String BUGS = "broker_bugs";
 
   /// A process that ends itself is started again after twice as long each time, up to a bound.
@@ -69,6 +71,7 @@ public final class BrokerMachine {
   private int failedInARow;
   private int startsTried;
   private @Nullable String mustRefuse;
+  private boolean lacksJournalFiles;
   private final ArrayDeque<Integer> killStarts = new ArrayDeque<>();
   private final List<Runnable> whenDown = new ArrayList<>();
 
@@ -230,13 +233,17 @@ public final class BrokerMachine {
                     "only corrupt data is rejected, and all of it", "started: " + mustRefuse);
               }
               serves = true;
+              lacksJournalFiles = false;
               failedInARow = 0;
               starts++;
               servesSinceNanos = machine.world().nanos();
               sightings.forEach(DiskCoverage::serves);
               chronicle.log(() -> machine.name() + " serves");
             },
-            cause -> failed(processRun, "not started: " + cause.getMessage())));
+            cause -> {
+              giveUpLostFiles(String.valueOf(cause.getMessage()));
+              failed(processRun, "not started: " + cause.getMessage());
+            }));
   }
 
   /// Ends the process, if one runs, and restarts it after a delay.
@@ -305,6 +312,19 @@ public final class BrokerMachine {
   /// No start may succeed from now on.
   public void mustRefuse(String why) {
     mustRefuse = why;
+  }
+
+  /// A file of the journal may be gone. A start that is refused for that reason is then answered as
+  /// the manual says; without such a loss, the refusal lasts and fails the seed.
+  public void mayLackJournalFiles() {
+    lacksJournalFiles = true;
+  }
+
+  private void giveUpLostFiles(String refusal) {
+    if (lacksJournalFiles && refusal.contains(GIVE_UP_FILE)) {
+      chronicle.log(() -> "the operator gives up the lost files of " + machine.name());
+      media().forEach(medium -> medium.createEmpty(GIVE_UP_FILE));
+    }
   }
 
   /// Whether injected corruption has not been undone yet.

@@ -135,6 +135,9 @@ final class DataLossInjector {
             .filter(each -> each.getValue().hasCorruption())
             .allMatch(each -> hasCompleteCopy(idOf(each.getKey()), node))
         && killForLoss(node, fault.downMs())) {
+      if (fault.damage() == Event.JournalDamage.WHOLE_FILE) {
+        node.mayLackJournalFiles();
+      }
       for (SimMedium medium : node.media()) {
         if (new BitFlipper(medium, world.random()).damageJournal(fault.damage())) {
           world.count(CoveragePoint.JOURNAL_DAMAGED.description());

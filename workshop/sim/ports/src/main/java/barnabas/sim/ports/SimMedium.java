@@ -132,6 +132,14 @@ public final class SimMedium {
     names.syncAll();
   }
 
+  /// Creates an empty file durably, unless the name exists.
+  public void createEmpty(String path) {
+    if (!exists(path)) {
+      names.put(path, new SimDirectoryTree.File(new SimInode(0)));
+      names.syncAll();
+    }
+  }
+
   /// A copy of all that is seen on it now.
   public Image image() {
     return new Image(names.copy());
