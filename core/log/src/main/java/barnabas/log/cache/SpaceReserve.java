@@ -116,7 +116,8 @@ final class SpaceReserve {
 
   /// Frees space for one write in another lane, if `keptBytes` of the share remain.
   void release(int bytes, long keptBytes, Outcome<Boolean> released) {
-    if (shareBytes == 0 || (keptBytes > 0 && shareBytes - stepBytes(bytes) < keptBytes)) {
+    // A loop without a share may use what the last run has left.
+    if (shareBytes > 0 && keptBytes > 0 && shareBytes - stepBytes(bytes) < keptBytes) {
       released.done(false);
       return;
     }

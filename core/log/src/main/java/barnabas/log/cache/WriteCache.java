@@ -376,7 +376,7 @@ public final class WriteCache {
 
   private void notGrown(IOException cause, boolean needed) {
     growing = false;
-    growthFailed = true;
+    growthFailed = !ResourceExhaustion.ofFiles(cause);
     if (!ResourceExhaustion.causedBy(cause)) {
       failed.accept(cause);
     } else if (needed) {

@@ -1,5 +1,7 @@
 package barnabas.log.file;
 
+import org.jspecify.annotations.Nullable;
+
 /// The part of a segment that is not sorted: it is in the journal, and not yet in the segment's
 /// file.
 ///
@@ -13,5 +15,10 @@ public record Backlog(long segmentBase, int position, long firstFile, boolean is
 
   public Backlog doubted() {
     return new Backlog(segmentBase, position, firstFile, true);
+  }
+
+  /// What is left of it after some sorting; null if nothing is.
+  public @Nullable Backlog continuedBy(@Nullable Backlog rest) {
+    return rest != null && isDoubted ? rest.doubted() : rest;
   }
 }

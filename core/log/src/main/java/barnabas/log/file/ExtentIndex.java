@@ -25,7 +25,7 @@ public final class ExtentIndex {
   private final ByteBuffer page = ByteBuffer.allocate(Folder.SECTOR_BYTES);
   private int pageNumber = -1;
 
-  ExtentIndex(ReadableFile file, long bytes) {
+  public ExtentIndex(ReadableFile file, long bytes) {
     this.file = file;
     this.count = (int) (bytes / ENTRY_BYTES);
   }
@@ -101,13 +101,23 @@ public final class ExtentIndex {
     return null;
   }
 
-  /// The end of the last intact entry before an index; 0 if there is none.
-  int endBefore(int index) throws IOException {
+  /// The first intact entry for which a test holds, as in [#search]; null if there is none.
+  public @Nullable Extent first(Predicate<Extent> isReached) throws IOException {
+    return firstFrom(search(isReached));
+  }
+
+  /// The last intact entry before an index; null if there is none.
+  @Nullable Extent lastBefore(int index) throws IOException {
     for (int i = index - 1; i >= 0; i--) {
       if (get(i) instanceof Extent extent) {
-        return extent.end();
+        return extent;
       }
     }
-    return 0;
+    return null;
+  }
+
+  /// The end of that entry; 0 if there is none.
+  int endBefore(int index) throws IOException {
+    return lastBefore(index) instanceof Extent extent ? extent.end() : 0;
   }
 }

@@ -33,6 +33,12 @@ public final class JournalFiles {
     return numbers.tailSet(0L, true);
   }
 
+  /// False if a file is missing, or was created empty in place of a lost one. For use inside a disk
+  /// task.
+  public static boolean hasBytes(Folder folder, long number) throws IOException {
+    return folder.exists(path(number)) && LogTasks.sizeOf(folder, path(number)) > 0;
+  }
+
   /// The address of a file's first byte.
   public static long start(long number) {
     return number * BYTES_MAX;

@@ -23,6 +23,9 @@ public final class LogFiles {
   /// The file in a log directory that holds disk space for records that are not sorted.
   public static final String RESERVE = "reserve";
 
+  /// An operator creates this file in a log directory to start without the journal's missing files.
+  public static final String JOURNAL_LOST = "journal.lost";
+
   private LogFiles() {}
 
   public static String segment(LogId log, long baseOffset) {

@@ -27,7 +27,20 @@ public final class ReserveFile {
         long size = file.size();
         long freed = Math.max(size / 16, journalFileBytes) + (long) START_BYTES_PER_LOG * logCount;
         file.resize(Math.max(0, size - freed));
-        // A copy of the directory may have made the file sparse.
+
+      } catch (IOException cause) {
+        LogTasks.full(cause);
+      } finally {
+        file.close();
+      }
+    }
+  }
+
+  /// Takes the space of the last run's reserve again, if a copy of the directory has made it
+  /// sparse.
+  public static void fillHoles(Folder folder) throws IOException {
+    if (folder.openIfExists(LogFiles.RESERVE) instanceof DiskFile file) {
+      try {
         file.allocate(file.size());
       } catch (IOException cause) {
         LogTasks.full(cause);

@@ -12,8 +12,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -178,7 +176,7 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
   /// The journal's file that has the first stored extent from a position on, or
   /// [JournalFiles#NONE].
   public long fileAt(int position) throws IOException {
-    return stored.firstFrom(stored.search(each -> each.end() > position)) instanceof Extent next
+    return stored.first(each -> each.end() > position) instanceof Extent next
         ? next.file()
         : JournalFiles.NONE;
   }
@@ -190,12 +188,16 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
     return stored.firstFrom(later) == null ? Integer.MAX_VALUE : stored.endBefore(later);
   }
 
-  /// Drops the bytes that the sorter may not have synced before a crash: those that the journal
-  /// still has. They would hide their intact copies.
+  /// Drops the bytes that the sorter may not have synced before a crash: the last ones, as far as
+  /// the journal still has them all. They would hide their intact copies.
   public void distrustSorted() throws IOException {
-    NavigableSet<Long> kept = stored.count() == 0 ? new TreeSet<>() : JournalFiles.list(folder);
-    int first = stored.search(each -> !kept.isEmpty() && each.file() >= kept.first());
-    if (stored.firstFrom(first) instanceof Extent extent) {
+    int first = stored.search(each -> each.end() > fileBytes);
+    while (stored.lastBefore(first) instanceof Extent last
+        && JournalFiles.hasBytes(folder, last.file())) {
+      first = Math.min(first - 1, stored.search(each -> each.file() >= last.file()));
+    }
+    if (stored.firstFrom(first) instanceof Extent extent
+        && JournalFiles.hasBytes(folder, extent.file())) {
       // The file was synced up to the first entry when the index was created.
       int[] start = {first > 0 ? stored.endBefore(first) : Math.min(fileBytes, extent.end())};
       if (first == 0) {

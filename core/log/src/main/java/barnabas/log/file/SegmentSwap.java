@@ -100,6 +100,8 @@ public record SegmentSwap(LogId log, long base, long end) {
   private void finish(Folder folder) throws IOException {
     replace(folder, LogFiles.blocks(log, base));
     replace(folder, LogFiles.segment(log, base));
+    // A full disk may have kept the sorter from deleting it.
+    LogTasks.deleteIfThere(folder, LogFiles.extents(log, base));
     LogTasks.deleteSegments(folder, log, others(folder));
     folder.sync(log.folderName());
     LogTasks.deleteIfThere(folder, path());

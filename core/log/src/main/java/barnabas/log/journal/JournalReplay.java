@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// The caller calls [#open], then [#forEach] to add each batch to its segment, then recovers and
 /// syncs those files, and finally calls [#finish].
 public final class JournalReplay {
-
   private static final String NEW_FILE = JournalFormat.FILE + ".new";
 
   /// How many maximum group lengths to search after a corrupt group for a later one: the next group
@@ -94,7 +93,7 @@ public final class JournalReplay {
       // Its last write may have failed, and the deletions rely on it.
       head.write(replay.file, Folder.alignedBuffer(Folder.SECTOR_BYTES));
     }
-    for (long number : JournalFiles.list(folder).headSet(replay.oldestFile())) {
+    for (long number : JournalFiles.list(folder).headSet(NeededFiles.oldestOf(head))) {
       folder.delete(JournalFiles.path(number));
     }
     return replay;
@@ -135,7 +134,7 @@ public final class JournalReplay {
     folder.sync("");
   }
 
-  private static JournalHeader readHead(DiskFile file) throws IOException {
+  static JournalHeader readHead(DiskFile file) throws IOException {
     JournalHeader head = JournalHeaders.read(file).newest();
     if (head == null) {
       throw new IOException(
@@ -151,16 +150,6 @@ public final class JournalReplay {
   /// Whether the journal was stopped and not killed: there is nothing to replay.
   public boolean clean() {
     return head.clean();
-  }
-
-  /// The journal has freed the files before this number.
-  public long oldestFile() {
-    return head.isOfRing() ? JournalFiles.NONE : head.oldestFile();
-  }
-
-  /// Ends a replay that will not be finished.
-  public void close() {
-    file.close();
   }
 
   /// Whether the header proves that the directory has had a checkpoint. That is so if the journal
@@ -204,13 +193,6 @@ public final class JournalReplay {
 
   private boolean lacksGroupsFrom(long group) throws IOException {
     return new EndMark(0, group).isBehind(folder, JournalFormat.END_FILE);
-  }
-
-  /// Whether the header shows that the folder of the files has had groups.
-  public boolean needsFiles() throws IOException {
-    return !head.isOfRing()
-        && (head.oldestFile() < JournalFiles.number(head.startPosition())
-            || (!head.clean() && lacksGroupsFrom(head.startGroup())));
   }
 
   /// The corruption found in completely written groups. Available after [#forEach].

@@ -139,9 +139,7 @@ final class Sorter {
 
   void checkpointed(long file) {
     checkpointedFile = Math.max(checkpointedFile, file);
-    if (checkpointedFile > JournalFiles.number(head.startPosition())) {
-      reclaim();
-    }
+    reclaim();
   }
 
   /// Removes the bytes that were written up to a time from the journal's files, after a delay in
@@ -238,7 +236,7 @@ final class Sorter {
   }
 
   private boolean hasWork() {
-    return hasClosedFiles() || usage.unsortedBytes() > 0;
+    return hasClosedFiles() || usage.segments() > 0;
   }
 
   /// Whether sorting is needed for disk space, an erasure or a rollback.

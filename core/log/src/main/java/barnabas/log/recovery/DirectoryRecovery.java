@@ -40,7 +40,6 @@ public final class DirectoryRecovery {
   private final Folder folder;
   private final JournalSettings settings;
   private final long journalRunId;
-  private Set<LogId> lackingFiles = Set.of();
 
   public DirectoryRecovery(Folder folder, JournalSettings settings, long journalRunId) {
     this.folder = folder;
@@ -76,11 +75,14 @@ public final class DirectoryRecovery {
 
   public Progress run() throws IOException {
     var evidence = new DirectoryEvidence(folder, LOG);
+    var missing = new MissingFiles(folder);
+    missing.check(List.copyOf(evidence.logs()));
     Checkpoint.removeCleanMark(folder);
     ReserveFile.takeOver(folder, settings.fileBytesMin(), evidence.logs().size());
     for (DirectoryEvidence.Leftover each : evidence.leftovers()) {
       delete(each);
     }
+    missing.createEmpty();
     if (!evidence.isMarkedClean() && !evidence.logs().isEmpty()) {
       LOG.info("recovering after an unclean shutdown (logs: {})", evidence.logs().size());
     }
@@ -91,12 +93,7 @@ public final class DirectoryRecovery {
     SharedSync syncs = folder.shareSyncs(evidence.isMarkedClean() ? 0 : evidence.logs().size());
     long floor = evidence.highestFloor();
     JournalReplay journal = JournalReplay.open(folder, settings, 1 + floor);
-    try {
-      lackingFiles = new MissingFiles(folder).check(List.copyOf(evidence.logs()), journal);
-    } catch (IOException cause) {
-      journal.close();
-      throw cause;
-    }
+
     var writes = new ReplayedWrites(folder);
     journal.forEach((frame, payload) -> replay(evidence, writes, frame, payload));
     journal.sync();
@@ -105,7 +102,7 @@ public final class DirectoryRecovery {
     Paused rest =
         keepsOffsets -> {
           evidence.keepOffsetsOf(keepsOffsets);
-          return finish(evidence, journal, floor, syncs);
+          return finish(evidence, missing.incompleteLogs(), journal, floor, syncs);
         };
     return evidence.hasDamagedFrames() ? rest : rest.resume(_ -> false);
   }
@@ -135,16 +132,21 @@ public final class DirectoryRecovery {
   }
 
   private Recovered finish(
-      DirectoryEvidence evidence, JournalReplay journal, long floor, SharedSync syncs)
+      DirectoryEvidence evidence,
+      List<LogId> incomplete,
+      JournalReplay journal,
+      long floor,
+      SharedSync syncs)
       throws IOException {
     Map<LogId, Long> withNewFolders = evidence.summaries().finish(evidence.isCleanStop());
     for (Map.Entry<LogId, Long> each : withNewFolders.entrySet()) {
       evidence.addLoaded(each.getKey(), each.getValue());
     }
     Map<LogId, RecoveredLog> logs = recoverLogs(evidence, syncs);
-    lackingFiles.forEach(
+    incomplete.forEach(
         log -> logs.computeIfPresent(log, (_, found) -> found.withDoubtedBacklogs()));
     Set<LogId> checkpointed = storeCheckpoint(evidence, logs);
+    ReserveFile.fillHoles(folder);
     return new Recovered(
         journal.finish(journalRunId, floor),
         evidence.isCleanStop(),

@@ -121,7 +121,7 @@ public final class LogInspection {
           all.lostEnds().folders().getOrDefault(log, 0L));
     }
     List<String> names = new ArrayList<>(folder.list(log.folderName()));
-    names.addAll(MissingFiles.lackingSegments(LogListing.of(names)));
+    names.addAll(missingFiles(log).segments());
     LogEvidence evidence =
         all.logs().contains(log)
             ? all.of(log, names)
@@ -197,9 +197,13 @@ public final class LogInspection {
       faults.add(PurgedFile.NAME + ": damaged");
     }
     faults.addAll(ProducerFiles.faults(folder, log));
-    missingFiles = missingFiles == null ? new MissingFiles(folder) : missingFiles;
-    faults.addAll(missingFiles.faults(log));
+    faults.addAll(missingFiles(log).faults());
     return faults;
+  }
+
+  private MissingFiles.OfLog missingFiles(LogId log) throws IOException {
+    missingFiles = missingFiles == null ? new MissingFiles(folder) : missingFiles;
+    return missingFiles.of(log);
   }
 
   /// The closed blocks of a segment, as its block file has them.

@@ -1,139 +1,153 @@
 package barnabas.log.recovery;
 
+import barnabas.log.file.ExtentIndex;
+import barnabas.log.file.ExtentIndex.Extent;
 import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogTasks;
-import barnabas.log.file.SegmentFile;
-import barnabas.log.journal.JournalReplay;
+import barnabas.log.journal.NeededFiles;
+import barnabas.world.DiskFile;
 import barnabas.world.Folder;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Finds the files that unsorted records need, and that an incomplete copy of a log directory
-/// lacks. A start does so before it changes a log, since sorting would make the loss permanent. For
-/// use inside a disk task.
+/// lacks. A start does so before it changes anything, since sorting would make the loss permanent.
+/// Owned by one recovery or inspection.
 final class MissingFiles {
   private static final Logger LOG = LoggerFactory.getLogger(MissingFiles.class);
 
-  /// An operator creates this file to start without the journal's missing files.
-  private static final String GIVEN_UP = "journal.lost";
-
   private final Folder folder;
-  private final NavigableSet<Long> present;
+  private final NavigableSet<Long> listed;
 
   /// The first and the last number of each run of the journal's files that have bytes.
   private final NavigableMap<Long, Long> runs = new TreeMap<>();
 
+  private final List<OfLog> incomplete = new ArrayList<>();
+
+  /// The journal's files that are missing although they were not freed.
+  private final NavigableSet<Long> awaited = new TreeSet<>();
+
+  private boolean givesUp;
+
+  /// @param segments the names of the `.log` files that are missing beside their extents. They are
+  ///   empty while nothing is sorted, and some tools don't copy empty files
+  /// @param journalFiles those with unsorted bytes of the log that are missing or empty
+  record OfLog(LogId log, List<String> segments, NavigableSet<Long> journalFiles) {
+    List<String> faults() {
+      List<String> faults = new ArrayList<>();
+      segments.forEach(name -> faults.add(name + ": missing; a start creates it empty"));
+      if (!journalFiles.isEmpty()) {
+        faults.add("records that are not sorted can't be read: " + describe(journalFiles));
+      }
+      return faults;
+    }
+  }
+
   MissingFiles(Folder folder) throws IOException {
     this.folder = folder;
-    this.present = JournalFiles.list(folder);
-    for (long number : present) {
-      if (LogTasks.sizeOf(folder, JournalFiles.path(number)) > 0) {
+    this.listed = JournalFiles.list(folder);
+    for (long number : listed) {
+      if (JournalFiles.hasBytes(folder, number)) {
         boolean continues = !runs.isEmpty() && runs.lastEntry().getValue() == number - 1;
         runs.put(continues ? runs.lastKey() : number, number);
       }
     }
   }
 
-  /// Creates the segments' missing files, which are empty while nothing is sorted. Refuses the
-  /// start if a file of the journal is missing that was not freed, unless the operator has given
-  /// its records up.
-  ///
-  /// @return the logs with records in files that are gone
-  Set<LogId> check(List<LogId> logs, JournalReplay journal) throws IOException {
-    List<NavigableSet<Long>> ofLogs = folder.map(logs, this::createSegmentsAndFind);
-    NavigableSet<Long> all = new TreeSet<>();
-    Set<LogId> damaged = new TreeSet<>();
-    for (int i = 0; i < logs.size(); i++) {
-      all.addAll(ofLogs.get(i));
-      if (!ofLogs.get(i).isEmpty()) {
-        damaged.add(logs.get(i));
+  /// Refuses a start without some of the journal's files, unless the operator has given their
+  /// records up. Changes nothing.
+  void check(List<LogId> logs) throws IOException {
+    NeededFiles needed = NeededFiles.read(folder);
+    for (OfLog each : folder.map(logs, this::of)) {
+      if (!each.segments.isEmpty() || !each.journalFiles.isEmpty()) {
+        incomplete.add(each);
+        awaited.addAll(each.journalFiles.tailSet(needed.oldest()));
       }
     }
-    NavigableSet<Long> awaited = new TreeSet<>(all.tailSet(journal.oldestFile(), true));
-    awaited.removeAll(present);
-    if (!folder.exists(JournalFiles.FOLDER) && (journal.needsFiles() || !awaited.isEmpty())) {
-      giveUp(awaited, "the folder '%s' is missing".formatted(JournalFiles.FOLDER));
-    } else if (!awaited.isEmpty()) {
-      giveUp(awaited, describe(awaited));
+    awaited.removeAll(listed);
+    boolean lacksFolder = !folder.exists(JournalFiles.FOLDER);
+    givesUp = !awaited.isEmpty() || (lacksFolder && needed.any());
+    if (givesUp) {
+      String missing =
+          lacksFolder
+              ? "the folder '%s' is missing".formatted(JournalFiles.FOLDER)
+              : describe(awaited);
+      if (!folder.exists(LogFiles.JOURNAL_LOST)) {
+        throw new IOException(
+            "%s. The journal has the only copy here of the records that are not sorted. Put back what is missing, or create the empty file '%s' in the log directory to give those records up"
+                .formatted(missing, LogFiles.JOURNAL_LOST));
+      }
+      LOG.error("giving up records that were not sorted: {}", missing);
     }
-    LogTasks.deleteIfThere(folder, GIVEN_UP);
-    return damaged;
   }
 
-  /// An empty file tells later starts that its records were given up.
-  private void giveUp(Set<Long> numbers, String missing) throws IOException {
-    if (!folder.exists(GIVEN_UP)) {
-      throw new IOException(
-          "%s. The journal has the only copy here of the records that are not sorted. Put back what is missing, or create the empty file '%s' in the log directory to give those records up"
-              .formatted(missing, GIVEN_UP));
+  /// Creates the files that [#check] has found missing. An empty file of the journal tells later
+  /// starts that its records were given up.
+  void createEmpty() throws IOException {
+    for (OfLog each : incomplete) {
+      for (String name : each.segments) {
+        LOG.warn("log {}: {} is missing beside its extents, and is created empty", each.log, name);
+        folder.open(each.log.folderName() + "/" + name).close();
+        folder.sync(each.log.folderName());
+      }
     }
-    LOG.error("giving up records that were not sorted: {}", missing);
-    folder.makeFolders(JournalFiles.FOLDER);
-    for (long number : numbers) {
-      folder.open(JournalFiles.path(number)).close();
+    if (givesUp) {
+      folder.makeFolders(JournalFiles.FOLDER);
+      for (long number : awaited) {
+        folder.open(JournalFiles.path(number)).close();
+      }
+      folder.sync(JournalFiles.FOLDER);
+      folder.sync("");
     }
-    folder.sync(JournalFiles.FOLDER);
-    folder.sync("");
+    LogTasks.deleteIfThere(folder, LogFiles.JOURNAL_LOST);
   }
 
-  /// One message for each kind of file that a log lacks. Changes nothing.
-  List<String> faults(LogId log) throws IOException {
-    List<String> faults = new ArrayList<>();
+  /// The logs in which [#check] has found files missing.
+  List<LogId> incompleteLogs() {
+    return incomplete.stream().map(OfLog::log).toList();
+  }
+
+  /// Changes nothing, so several threads may call it.
+  OfLog of(LogId log) throws IOException {
     LogListing files = LogListing.of(folder.list(log.folderName()));
-    for (String name : lackingSegments(files)) {
-      faults.add(name + ": missing; a start creates it empty, and keeps the unsorted records");
-    }
-    files.extentFiles().retainAll(files.segments());
-    NavigableSet<Long> missing = find(log, files.extentFiles());
-    if (!missing.isEmpty()) {
-      faults.add(describe(missing));
-    }
-    return faults;
-  }
-
-  /// The names of the segments' files that are missing although their extents are there.
-  static List<String> lackingSegments(LogListing files) {
-    return files.extentFiles().stream()
-        .filter(base -> !files.segments().contains(base))
-        .map(LogFiles::segmentName)
-        .toList();
-  }
-
-  private NavigableSet<Long> createSegmentsAndFind(LogId log) throws IOException {
-    LogListing files = LogListing.of(folder.list(log.folderName()));
-    for (String name : lackingSegments(files)) {
-      folder.open(log.folderName() + "/" + name).close();
-      folder.sync(log.folderName());
-    }
-    return find(log, files.extentFiles());
-  }
-
-  /// The journal's files that are missing or empty, and that have unsorted bytes of these segments.
-  private NavigableSet<Long> find(LogId log, Collection<Long> bases) throws IOException {
-    NavigableSet<Long> missing = new TreeSet<>();
-    for (long base : bases) {
-      try (SegmentFile segment = SegmentFile.open(folder, log, base)) {
-        for (long file = segment.fileAt(segment.fileBytes()); file != JournalFiles.NONE; ) {
-          long last = runs.floorKey(file) instanceof Long first ? runs.get(first) : -1;
-          if (last < file) {
-            missing.add(file);
-          }
-          file = segment.fileAt(segment.endBefore(Math.max(last, file) + 1));
-        }
+    var missing = new OfLog(log, new ArrayList<>(), new TreeSet<>());
+    for (long base : files.extentFiles()) {
+      boolean exists = files.segments().contains(base);
+      if (!exists) {
+        missing.segments.add(LogFiles.segmentName(base));
+      }
+      long sortedBytes = exists ? LogTasks.sizeOf(folder, LogFiles.segment(log, base)) : 0;
+      DiskFile file = folder.open(LogFiles.extents(log, base));
+      try {
+        addMissing(new ExtentIndex(file, file.size()), sortedBytes, missing.journalFiles);
+      } finally {
+        file.close();
       }
     }
     return missing;
+  }
+
+  /// Takes one search for each run, however many files that has.
+  private void addMissing(ExtentIndex index, long sortedBytes, NavigableSet<Long> missing)
+      throws IOException {
+    for (Extent next = index.first(each -> each.end() > sortedBytes); next != null; ) {
+      long runEnd =
+          runs.floorKey(next.file()) instanceof Long first ? runs.getOrDefault(first, -1L) : -1;
+      if (runEnd < next.file()) {
+        missing.add(next.file());
+      }
+      long passed = Math.max(runEnd, next.file());
+      next = index.first(each -> each.file() > passed);
+    }
   }
 
   private static String describe(NavigableSet<Long> numbers) {

@@ -4,6 +4,7 @@ import barnabas.log.file.Backlog;
 import barnabas.log.file.Checkpoint;
 import barnabas.log.file.Damage;
 import barnabas.log.file.EpochHistory;
+import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogMetadata;
 import barnabas.log.file.SegmentExtent;
@@ -46,10 +47,11 @@ public record RecoveredLog(
         log);
   }
 
-  /// Its first backlog with bytes in the journal's files before a number; null if there is none.
+  /// Its first backlog with bytes in the journal's files before a number, or with only its index
+  /// left; null if there is none.
   public @Nullable Backlog backlogBefore(long journalFile) {
     return backlogs.stream()
-        .filter(each -> each.firstFile() < journalFile)
+        .filter(each -> each.firstFile() < journalFile || each.firstFile() == JournalFiles.NONE)
         .findFirst()
         .orElse(null);
   }
@@ -66,7 +68,9 @@ public record RecoveredLog(
   /// @param rest null if the segment is sorted
   public RecoveredLog withBacklog(Backlog before, @Nullable Backlog rest) {
     return withBacklogs(
-        backlogs.stream().flatMap(each -> Stream.ofNullable(each.equals(before) ? rest : each)));
+        backlogs.stream()
+            .flatMap(
+                each -> Stream.ofNullable(each.equals(before) ? each.continuedBy(rest) : each)));
   }
 
   RecoveredLog withDoubtedBacklogs() {

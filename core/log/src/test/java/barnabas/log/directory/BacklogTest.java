@@ -182,8 +182,12 @@ final class BacklogTest {
     assertThat(files).hasSizeGreaterThan(2);
 
     for (String file : files) {
+      List<String> names = w.medium().list("");
+      long reserveBytes = w.medium().size(LogFiles.RESERVE);
       w.medium().lose(file);
       assertThatThrownBy(w::start).hasStackTraceContaining("the file " + file + " is missing");
+      assertThat(w.medium().list("")).isEqualTo(names);
+      assertThat(w.medium().size(LogFiles.RESERVE)).isEqualTo(reserveBytes);
       w.medium().revert(file, whole);
     }
 

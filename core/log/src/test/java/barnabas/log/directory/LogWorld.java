@@ -191,16 +191,24 @@ public final class LogWorld {
 
   /// Sorts a segment of a directory that is not open.
   public void sortOnDisk(LogId id, long base) {
+    sortOnDisk(id, base, Integer.MAX_VALUE);
+  }
+
+  /// The same up to a position.
+  public void sortOnDisk(LogId id, long base, int end) {
     onDisk(
         folder -> {
           try (SegmentFile file = SegmentFile.open(folder, id, base)) {
-            ByteBuffer unsorted = ByteBuffer.allocate(file.size() - file.fileBytes());
+            ByteBuffer unsorted =
+                ByteBuffer.allocate(Math.min(end, file.size()) - file.fileBytes());
             file.read(file.fileBytes(), unsorted);
             DiskFile sorted = folder.open(file.path());
             sorted.write(file.fileBytes(), unsorted.flip());
             sorted.sync();
             sorted.close();
-            file.deleteExtents();
+            if (end >= file.size()) {
+              file.deleteExtents();
+            }
             return file;
           }
         });

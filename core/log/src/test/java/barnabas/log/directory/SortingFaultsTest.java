@@ -91,15 +91,34 @@ final class SortingFaultsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLostFileOfTheJournalCostsNoRecordThatWasSortedAlready(boolean isEmptied)
+      throws IOException {
+    LogWorld w = withBacklog(1, 1 << 30, 500);
+    List<String> files = JournalRig.journalFiles(w.medium());
+    w.exit();
+    w.sortOnDisk(LogWorld.LOG, 0, 450 * VALUE_BYTES);
+    w.medium().lose("clean-shutdown");
+    if (isEmptied) {
+      w.medium().cut(files.get(1), 0);
+    } else {
+      w.medium().lose(files.get(1));
+    }
+    w.start();
+
+    assertSurviveAPowerCut(w, 500);
+  }
+
+  @ParameterizedTest
   @CsvSource({"false, false", "false, true", "true, false", "true, true"})
   void aBadSectorCostsOnlyItsOwnRecordAndAPassingErrorNone(boolean passes, boolean isOpen)
       throws IOException {
     LogWorld w = withBacklog(1);
+    w.exit();
     w.journal = w.journal.withBusyShare(2);
-    w.restart();
-    if (!isOpen) {
-      w.exit();
-      w.start();
+    w.start();
+    if (isOpen) {
+      w.open(LogWorld.LOG);
     }
     String file = JournalRig.journalFiles(w.medium()).getFirst();
     int bad = ISO_8859_1.decode(w.medium().bytes(file)).toString().indexOf("7:xxx");
@@ -154,12 +173,16 @@ final class SortingFaultsTest {
   }
 
   private static LogWorld withBacklog(int seed) {
+    return withBacklog(seed, 200_000, RECORDS);
+  }
+
+  private static LogWorld withBacklog(int seed, int segmentBytes, int records) {
     var w = new LogWorld(seed, SimTuning.CALM);
     w.finalized = true;
     w.journal = w.journal.withBusyShare(0);
     w.cache = new CacheSettings(128 << 10, 16 << 10, 64 << 10);
-    w.withLog(200_000);
-    for (int i = 0; i < RECORDS; i++) {
+    w.withLog(segmentBytes);
+    for (int i = 0; i < records; i++) {
       w.appendSynced(LogWorld.value(i, VALUE_BYTES));
     }
     w.checkpoint();

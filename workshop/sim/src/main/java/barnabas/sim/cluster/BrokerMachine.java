@@ -1,6 +1,7 @@
 package barnabas.sim.cluster;
 
 import barnabas.broker.Node;
+import barnabas.log.file.LogFiles;
 import barnabas.metadata.image.Configs;
 import barnabas.sim.check.Topics;
 import barnabas.sim.check.Violation;
@@ -31,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// A simulated machine that runs one broker. Like a supervisor, it restarts the process after a
 /// delay whenever it ends. Owned by its cluster.
 public final class BrokerMachine {
-  private static final String GIVE_UP_FILE = "journal.lost";
-
   private static final String BUGS = "broker_bugs";
 
   /// A process that ends itself is started again after twice as long each time, up to a bound.
@@ -321,9 +320,9 @@ public final class BrokerMachine {
   }
 
   private void giveUpLostFiles(String refusal) {
-    if (lacksJournalFiles && refusal.contains(GIVE_UP_FILE)) {
+    if (lacksJournalFiles && refusal.contains(LogFiles.JOURNAL_LOST)) {
       chronicle.log(() -> "the operator gives up the lost files of " + machine.name());
-      media().forEach(medium -> medium.createEmpty(GIVE_UP_FILE));
+      media().forEach(medium -> medium.createEmpty(LogFiles.JOURNAL_LOST));
     }
   }
 
