@@ -20,6 +20,9 @@ record LogUnloading(
   /// A load reads all producers again, so a log with more stays loaded until some have expired.
   private static final int PRODUCERS_MAX = 500;
 
+  /// More than this part of a full flush is left to the sorter, which reads the journal in order.
+  private static final int UNSORTED_SHARE = 16;
+
   /// Whether nothing is in progress, and all records are committed and stable.
   boolean isQuiet() {
     LogOffsets offsets = state.offsets();
@@ -30,7 +33,7 @@ record LogUnloading(
         && !environment.hasTasks()
         && queue.isQuiet()
         && segments.isQuiet()
-        && unsortedBytes() <= environment.cache().settings().flushBytes()
+        && unsortedBytes() <= environment.cache().settings().flushBytes() / UNSORTED_SHARE
         && roller.isQuiet()
         && changes.isQuiet()
         && maintenance.isQuiet()

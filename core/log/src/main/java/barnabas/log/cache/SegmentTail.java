@@ -278,13 +278,13 @@ public final class SegmentTail {
   }
 
   /// Sorts the bytes before a position out of turn, then runs `task`; also if the tail is closed or
-  /// the disk is full first. Possibly before this call returns.
+  /// the disk lacks space first. Possibly before this call returns.
   public void sort(long limit, Runnable task) {
     int position = (int) Math.min(limit, end);
     sortWanted = Math.max(sortWanted, position);
     next |= flushed < position;
     schedule();
-    await(() -> stalled || flushed >= position, task);
+    await(() -> stalled || flushed >= position || sortWanted < position, task);
   }
 
   /// Syncs the bytes in the journal's files before one number, and sorts those before another. Then
@@ -470,9 +470,16 @@ public final class SegmentTail {
     return bypassEnd > flushed || (isCheap && indexed <= flushed && start() <= flushed);
   }
 
-  /// Begins a flush; null if that must wait until the log's files are replaced.
+  /// Begins a flush; null if that must wait until the log's files are replaced, or is given up.
   @Nullable Flush beginFlush() {
     Invariant.check(isDue(), "a flush must be due", this);
+    boolean isOptional = !isStoreDue() && !isReclaimDue() && !sortsAll();
+    if (isOptional && !cache.maySortOutOfTurn()) {
+      sortWanted = 0;
+      next = false;
+      cache.loop().post(this::notifyWaiters);
+      return null;
+    }
     boolean usesNames = file == null || hasIndex || !sortsAll() || start() > flushed;
     if (usesNames && !owner.beginUseOfNames(this::resume)) {
       paused = true;
@@ -481,7 +488,6 @@ public final class SegmentTail {
     }
     next = false;
     boolean syncs = usesNames || syncWanted > synced() || isReclaimDue();
-    boolean isOptional = !isStoreDue() && !isReclaimDue() && !sortsAll();
     Flush.Step step = nextStep();
     // Storing extents leaves a synced file alone.
     boolean usesFile = step instanceof Flush.Sort || fileSynced < flushed;
@@ -519,7 +525,9 @@ public final class SegmentTail {
             Math.min(
                 flushed < extents.from() ? extents.from() : end,
                 (long) flushed + cache.settings().sortedBytesMax());
-    int to = sortsAll() ? end : Math.clamp(Math.max(reclaimedEnd, sortWanted), flushed, limit);
+    // Only a reclaim's bytes may use the reserve, so a reader's get a flush of their own.
+    int to =
+        sortsAll() ? end : Math.clamp(isReclaimDue() ? reclaimedEnd : sortWanted, flushed, limit);
     int cachedFrom = Math.clamp(start(), flushed, to);
     boolean isUncached =
         to - flushed >= cache.settings().uncachedBytesMin() || flushed < extents.from();

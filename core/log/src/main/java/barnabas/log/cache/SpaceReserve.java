@@ -23,12 +23,15 @@ final class SpaceReserve {
   private final ReserveFile file;
   private long shareBytes;
 
+  /// The part of that which is for sorting, and which the loops have in common.
+  private long backlogBytes;
+
   /// The bytes that flushes have needed since the last growth.
   private long spentBytes;
 
   private boolean exhausted;
 
-  /// The share as the lane's tasks know it. Owned by the lane.
+  /// The rest of the share, as the lane's tasks know it. Owned by the lane.
   private long laneShareBytes;
 
   SpaceReserve(Loop loop, Disk disk, ReserveFile file) {
@@ -47,19 +50,23 @@ final class SpaceReserve {
   }
 
   /// Reserves at least `bytesMin` more, and enough to make `totalBytes` usable.
-  void grow(long bytesMin, long totalBytes, Outcome<Long> outcome) {
+  ///
+  /// @param totalBacklogBytes the part of the total that is for sorting bytes beyond the cache
+  void grow(long bytesMin, long totalBytes, long totalBacklogBytes, Outcome<Long> outcome) {
     long spent = spentBytes;
     long bytes = Math.max(Math.max(bytesMin, spent), totalBytes - shareBytes);
+    long forBacklog = Math.clamp(totalBacklogBytes - backlogBytes, 0, bytes - spent);
     disk.run(
         loop,
         Lanes.RESERVE,
         folder -> {
-          file.claim(folder, bytes);
-          laneShareBytes += bytes;
+          file.claim(folder, bytes - forBacklog, forBacklog);
+          laneShareBytes += bytes - forBacklog;
           return bytes;
         },
         Outcome.of(
             added -> {
+              backlogBytes += forBacklog;
               shareBytes += added;
               spentBytes -= spent;
               if (spent > 0 && spentBytes == 0) {

@@ -50,7 +50,11 @@ public final class WriteCache {
   /// An extent takes 24 bytes of an array that may be half empty, and some are added during a sync.
   private static final int BYTES_PER_EXTENT = 64;
 
+  /// The free space is known only once a second, and a fast disk sorts about this much meanwhile.
+  private static final long OUT_OF_TURN_FREE_BYTES = 1 << 30;
+
   private final Loop loop;
+  private final Disk disk;
   private final CacheSettings settings;
   private final PagePool pool;
 
@@ -104,6 +108,7 @@ public final class WriteCache {
       Meter meter,
       Consumer<IOException> failed) {
     this.loop = loop;
+    this.disk = disk;
     this.settings = settings;
     this.pool = new PagePool(loop, disk, settings);
     this.chain = new PageChain(pool, settings.pageBytes());
@@ -243,6 +248,15 @@ public final class WriteCache {
     return isJournalBusy;
   }
 
+  /// Whether a log may be sorted before its turn. That frees no file of the journal, so its bytes
+  /// take their space twice meanwhile, and thousands of logs could fill the disk.
+  boolean maySortOutOfTurn() {
+    Disk.Space space = disk.space();
+    return !lacksSpace()
+        && (dirtyBytes <= reserve.usableBytes()
+            || space.freeBytes() >= Math.min(space.totalBytes() / 4, OUT_OF_TURN_FREE_BYTES));
+  }
+
   Loop loop() {
     return loop;
   }
@@ -297,9 +311,14 @@ public final class WriteCache {
   /// that is one file of the journal, which is freed before the next is sorted. Each segment counts
   /// one extra sector, since its bytes may extend into a sector that is not allocated yet.
   private long neededBytes(int appendBytes) {
-    return Math.min(dirtyBytes, settings.bytesMax() + JournalFiles.BYTES_MAX)
+    return Math.min(dirtyBytes, settings.bytesMax())
+        + backlogBytes()
         + appendBytes
         + (dirty.size() + 1L) * Folder.SECTOR_BYTES;
+  }
+
+  private long backlogBytes() {
+    return Math.clamp(dirtyBytes - settings.bytesMax(), 0, JournalFiles.BYTES_MAX);
   }
 
   /// An append that is too large for the cache is admitted once the cache is half empty.
@@ -360,11 +379,13 @@ public final class WriteCache {
       return;
     }
     growing = true;
-    long stepMax = (long) GROWTH_TAILS_MAX * settings.flushBytes();
+    long stepMax =
+        Math.min((long) GROWTH_TAILS_MAX * settings.flushBytes(), settings.bytesMax() / 2);
     long step = totalBytes > 0 ? settings.pageBytes() : Math.min(reserve.usableBytes(), stepMax);
     reserve.grow(
         step,
         totalBytes,
+        backlogBytes(),
         Outcome.of(
             _ -> {
               growing = false;

@@ -5,13 +5,16 @@ import barnabas.world.Folder;
 import java.io.IOException;
 
 /// The file `reserve`, which holds disk space for the loops of one directory. Each loop has a
-/// *share*; the rest of the file is what the last run has left. Owned by the tasks of
-/// [Lanes#RESERVE].
+/// *share*, for the bytes in its cache. Any loop may use the rest, which is for sorting one file of
+/// the journal, or was left by the last run. Owned by the tasks of [Lanes#RESERVE].
 public final class ReserveFile {
   /// A start may write a sector of each of a log's indexes, and of their metadata.
   private static final int START_BYTES_PER_LOG = 4 * Folder.SECTOR_BYTES;
 
   private long sharesBytes;
+
+  /// The sum of what the loops may need for sorting one file.
+  private long backlogsBytes;
 
   /// Frees the part of the last run's reserve that a start may need. The rest stays: on a full disk
   /// another program may take what is freed, and the journal could then never be sorted.
@@ -50,20 +53,24 @@ public final class ReserveFile {
     }
   }
 
-  /// Adds bytes to a share.
-  public void claim(Folder folder, long bytes) throws IOException {
+  /// Adds bytes to a share, and to the space for sorting. The loops' bytes share the journal's
+  /// files, so that space is never larger than one file.
+  public void claim(Folder folder, long shareBytes, long backlogBytes) throws IOException {
+    long wanted =
+        sharesBytes + shareBytes + Math.min(backlogsBytes + backlogBytes, JournalFiles.BYTES_MAX);
     DiskFile file = folder.open(LogFiles.RESERVE);
     try {
       long size = file.size();
       try {
-        if (size < sharesBytes + bytes) {
-          file.allocate(sharesBytes + bytes);
+        if (size < wanted) {
+          file.allocate(wanted);
         }
       } catch (IOException cause) {
         file.resize(size);
         throw cause;
       }
-      sharesBytes += bytes;
+      sharesBytes += shareBytes;
+      backlogsBytes += backlogBytes;
     } finally {
       file.close();
     }

@@ -6,6 +6,7 @@ import barnabas.log.AppendResult;
 import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
 import barnabas.log.directory.LogWorld;
+import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.ReserveFile;
@@ -252,8 +253,8 @@ final class WriteCacheTest {
     var file = new ReserveFile();
     var own = new SpaceReserve(w.loop(), w.registry.disk(), file);
     var other = new SpaceReserve(w.loop(), w.registry.disk(), file);
-    w.onLoop(() -> own.grow(50_000, 0, Outcome.of(_ -> {}, LogWorld::fail)));
-    w.onLoop(() -> other.grow(100_000, 0, Outcome.of(_ -> {}, LogWorld::fail)));
+    w.onLoop(() -> own.grow(50_000, 0, 0, Outcome.of(_ -> {}, LogWorld::fail)));
+    w.onLoop(() -> other.grow(100_000, 0, 0, Outcome.of(_ -> {}, LogWorld::fail)));
     w.until(() -> other.usableBytes() > 0);
     List<Boolean> written = new ArrayList<>();
 
@@ -262,6 +263,22 @@ final class WriteCacheTest {
 
     assertThat(written).containsExactly(false);
     assertThat(w.medium().size(LogFiles.RESERVE)).isEqualTo(100_000);
+  }
+
+  @Test
+  void theLoopsShareTheSpaceForSortingOneFile() throws IOException {
+    w.stop();
+    var file = new ReserveFile();
+    List<Long> grown = new ArrayList<>();
+
+    for (int loop = 0; loop < 4; loop++) {
+      var each = new SpaceReserve(w.loop(), w.registry.disk(), file);
+      w.onLoop(() -> each.grow(0, 31 << 20, 30 << 20, Outcome.of(grown::add, LogWorld::fail)));
+    }
+    w.until(() -> grown.size() == 4);
+
+    assertThat(grown).containsOnly(31L << 20);
+    assertThat(w.medium().size(LogFiles.RESERVE)).isEqualTo((4 << 20) + JournalFiles.BYTES_MAX);
   }
 
   @Test

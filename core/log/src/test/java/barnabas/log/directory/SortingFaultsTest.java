@@ -4,14 +4,18 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.ReadResult;
+import barnabas.log.TierAccess;
 import barnabas.log.cache.CacheSettings;
 import barnabas.log.file.Damage;
+import barnabas.log.file.JournalFiles;
+import barnabas.log.file.LogFiles;
 import barnabas.log.journal.JournalRig;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.DiskFaults.Kind;
 import barnabas.sim.ports.Mutant;
 import barnabas.sim.ports.SimTuning;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -88,6 +92,25 @@ final class SortingFaultsTest {
 
       assertSurviveAPowerCut(w, RECORDS);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLargeBacklogIsSortedOutOfTurnOnlyIfTheDiskHasSpace(boolean hasSpace) throws IOException {
+    LogWorld w = withBacklog(1, 1 << 30, JournalFiles.BYTES_MAX / VALUE_BYTES * 11 / 10);
+    long used = w.medium().usedBytes();
+    w.medium().capacity(hasSpace ? 2 * used : used + used / 8);
+    w.world.runFor(2_000);
+    List<ReadResult> results = new ArrayList<>();
+
+    w.onLoop(
+        () ->
+            new TierAccess(w.log)
+                .read(0, 100_000, w.log.endOffset(), (result, _) -> results.add(result)));
+    w.until(() -> !results.isEmpty());
+
+    assertThat(results.getFirst() instanceof ReadResult.Batches).isEqualTo(hasSpace);
+    assertThat(w.medium().size(LogFiles.segment(LogWorld.LOG, 0)) > 0).isEqualTo(hasSpace);
   }
 
   @ParameterizedTest
