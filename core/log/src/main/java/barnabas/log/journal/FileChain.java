@@ -54,8 +54,8 @@ final class FileChain {
 
   private boolean lacksSpace;
 
-  /// The bytes of the last file's long groups, less those of its short ones.
-  private long longExcessBytes;
+  /// What filling would have cost the last groups, less what it would have saved them.
+  private long fillingCostBytes;
 
   /// The size of freed files that an erasure or damage has kept from being used again. A bounded
   /// journal may replace them, or appends would wait until the whole backlog is sorted.
@@ -100,6 +100,9 @@ final class FileChain {
 
     /// Whether it may have deleted records or a bad sector, and must not be used again.
     private boolean mustDelete;
+
+    /// Whether it was created without zeros, and groups have not filled it yet.
+    private boolean isUnwritten;
 
     private File(long number, int size, long oldestMs) {
       this.number = number;
@@ -191,23 +194,40 @@ final class FileChain {
   }
 
   /// Takes the place of a group, and returns a lease of its file.
-  FileSlice take(int bytes, long batchBytes, boolean isLong) {
+  FileSlice take(int bytes, long batchBytes) {
     File file = requireNonNull(current);
     file.batchBytes += batchBytes;
     if (file.oldestMs == Long.MAX_VALUE) {
       file.oldestMs = loop.wallMs();
     }
-    longExcessBytes =
-        (JournalFiles.position(position) == 0 ? 0 : longExcessBytes) + (isLong ? bytes : -bytes);
+    fillingCostBytes =
+        Math.clamp(
+            fillingCostBytes + bytes - settings.unwrittenCostBytes(),
+            -settings.fileBytesMin(),
+            settings.fileBytesMin());
     FileSlice place = requireNonNull(file.open).slice(JournalFiles.position(position), bytes);
     position += bytes;
+    file.isUnwritten &= space() >= settings.groupBytesMax();
     if (JournalFiles.number(position) > file.number) {
       // A full file of the largest size ends at the next file's first address.
       retire();
+    } else if (isCurrentTooSlow()) {
+      deleteSpares(each -> each.isUnwritten);
+      if (!spares.isEmpty()) {
+        // The rest counts as dead, so that bursts can't fill the disk with unused files.
+        file.batchBytes += space();
+        retire();
+      }
     }
 
     prepare();
     return place;
+  }
+
+  /// Whether a heavy load has left a file without zeros to short groups, which would take hours to
+  /// fill it.
+  private boolean isCurrentTooSlow() {
+    return current != null && current.isUnwritten && fillingCostBytes == -settings.fileBytesMin();
   }
 
   /// Continues in the next file, and returns false if that is not ready.
@@ -246,6 +266,7 @@ final class FileChain {
       boolean isReusable =
           !lacksSpace
               && !file.mustDelete
+              && !file.isUnwritten
               && file.size >= settings.fileBytesMin()
               && file.size % Folder.SECTOR_BYTES == 0;
       (isReusable && spareBytes() < settings.fileBytesMax() ? toRecycle : gone).add(file);
@@ -303,7 +324,8 @@ final class FileChain {
     boolean isDue =
         spares.isEmpty()
             && (owner.isWaiting()
-                || (!lacksSpace && (current == null || space() < current.size / 2)));
+                || (!lacksSpace
+                    && (current == null || space() < current.size / 2 || isCurrentTooSlow())));
     boolean mayGrow =
         !isBounded()
             || lacksSpace
@@ -326,7 +348,7 @@ final class FileChain {
           });
     } else if (isDue && mayGrow) {
       deletedBytes = Math.max(0, deletedBytes - settings.fileBytesMin());
-      boolean isFilled = longExcessBytes <= 0;
+      boolean isFilled = fillingCostBytes <= 0;
       int size =
           isFilled || isBounded()
               ? settings.fileBytesMin()
@@ -335,9 +357,9 @@ final class FileChain {
                       usedBytes & -Folder.SECTOR_BYTES,
                       settings.fileBytesMin(),
                       settings.fileBytesMax());
-      prepare(
-          new File(nextNumber++, size, Long.MAX_VALUE),
-          (folder, path) -> create(folder, path, size, isFilled));
+      var file = new File(nextNumber++, size, Long.MAX_VALUE);
+      file.isUnwritten = !isFilled;
+      prepare(file, (folder, path) -> create(folder, path, size, isFilled));
     }
   }
 

@@ -182,8 +182,7 @@ public final class Journal {
       return;
     }
     GroupWrites.Write write = writes.seal(files.position(), files.space());
-    FileSlice place =
-        files.take(write.bytes, writes.batchBytes(), write.bytes > settings.shortGroupBytes());
+    FileSlice place = files.take(write.bytes, writes.batchBytes());
     long startNanos = loop.nanos();
     Disk.Task<GroupWrites.Write> task =
         _ -> {

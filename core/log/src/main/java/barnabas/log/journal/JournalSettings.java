@@ -85,4 +85,10 @@ public record JournalSettings(
   int shortGroupBytes() {
     return Math.max(groupBytesMax / 64, Folder.SECTOR_BYTES);
   }
+
+  /// A write to a new file also waits until the file system has stored that the blocks are used.
+  /// That takes about as long as writing this many bytes, on a cloud volume and on a local disk.
+  int unwrittenCostBytes() {
+    return Math.max(groupBytesMax / 16, 2 * Folder.SECTOR_BYTES);
+  }
 }

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import barnabas.log.PartitionLog;
 import barnabas.log.file.LogId;
 import barnabas.log.journal.JournalSettings;
+import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimVolume;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +67,36 @@ final class SaturatedVolumeTest {
 
     assertThat(w.node.meter().value("journal_unsorted_bytes", "directory", "d0")).isZero();
     assertThat(CrashCycle.files(w.medium())).noneMatch(path -> path.endsWith(".extents"));
+  }
+
+  @Test
+  void shortGroupsAfterAHeavyLoadGetAFileThatIsWrittenAlready() {
+    w.finalized = true;
+    w.journal = new JournalSettings(512 << 10, 16 << 20, 256 << 10, 8 << 10);
+    createLogs(50);
+    Map<String, Long> writtenEnds = new HashMap<>();
+    boolean[] overwrites = {false};
+    w.medium()
+        .faults(
+            each -> {
+              if (each.kind() == DiskFaults.Kind.DURABLE_WRITE
+                  && each.path().startsWith("journal/")) {
+                overwrites[0] = each.position() < writtenEnds.getOrDefault(each.path(), 0L);
+                writtenEnds.merge(each.path(), each.position() + each.length(), Math::max);
+              }
+              return DiskFaults.Fault.NONE;
+            });
+    for (int i = 0; i < 30; i++) {
+      appendToAll(8 * BATCH_BYTES);
+    }
+    w.appendSynced("short");
+    assertThat(overwrites[0]).isFalse();
+
+    for (int i = 0; i < 150; i++) {
+      w.appendSynced("short");
+    }
+
+    assertThat(overwrites[0]).isTrue();
   }
 
   @Test
