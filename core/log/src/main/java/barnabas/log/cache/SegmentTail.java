@@ -218,7 +218,7 @@ public final class SegmentTail {
     }
     extents.add(length, chainPosition, address);
     if (cache.extentAdded(extents.count()) && syncWanted <= synced()) {
-      syncWanted = journaled;
+      syncWanted = Math.max(journaled, flushed);
       schedule();
     }
   }

@@ -20,6 +20,7 @@ final class TailExtents {
   private static final int CAPACITY_MIN = 2;
 
   private static final int FIELDS = 3;
+  private static final int DROPPED_SHARE = 8;
 
   /// For each extent its end in the segment, its position in the [PageChain], and its address. They
   /// are adjacent, so that an append touches one line of the CPU's cache.
@@ -31,6 +32,10 @@ final class TailExtents {
   private int firstPending;
 
   private int from;
+
+  /// No extent after this position is in the journal. A search must not walk through those, since a
+  /// topic without syncs may have a million.
+  private int framesEnd;
 
   TailExtents(int position) {
     this.from = position;
@@ -54,6 +59,7 @@ final class TailExtents {
       keep(0, 2 * count);
     }
     fields[FIELDS * count] = startOf(count) + length;
+    framesEnd = address == NOT_JOURNALED ? framesEnd : endOf(count);
     fields[FIELDS * count + 1] = chainPosition;
     fields[FIELDS * count++ + 2] = address;
   }
@@ -80,7 +86,7 @@ final class TailExtents {
 
   /// The journal's file that has the first durable extent after a position, or [JournalFiles#NONE].
   long fileFrom(int position) {
-    for (int i = indexOf(position); i < count && addressOf(i) != PENDING; i++) {
+    for (int i = indexOf(position); mayBeDurableFrame(i); i++) {
       if (addressOf(i) != NOT_JOURNALED) {
         return JournalFiles.number(addressOf(i));
       }
@@ -93,7 +99,7 @@ final class TailExtents {
   int endBefore(long file, int position) {
     int end = 0;
     for (int i = indexOf(position);
-        i < count && addressOf(i) != PENDING && JournalFiles.number(addressOf(i)) < file;
+        mayBeDurableFrame(i) && JournalFiles.number(addressOf(i)) < file;
         i++) {
       end = addressOf(i) == NOT_JOURNALED ? end : endOf(i);
     }
@@ -120,13 +126,15 @@ final class TailExtents {
     }
   }
 
-  /// Drops the extents that end at or before a position, and returns their number.
+  /// Drops the extents that end at or before a position, and returns their number. A few are not
+  /// worth a copy of all others.
   int dropBefore(int position) {
     int dropped = indexOf(position);
-    if (dropped > 0) {
-      from = startOf(dropped);
-      keep(dropped, 2 * (count - dropped));
+    if (dropped <= count / DROPPED_SHARE) {
+      return 0;
     }
+    from = startOf(dropped);
+    keep(dropped, 2 * (count - dropped));
     return dropped;
   }
 
@@ -135,6 +143,10 @@ final class TailExtents {
     fields = Arrays.copyOfRange(fields, FIELDS * first, FIELDS * end);
     count -= first;
     firstPending = Math.max(0, firstPending - first);
+  }
+
+  private boolean mayBeDurableFrame(int index) {
+    return index < count && endOf(index) <= framesEnd && addressOf(index) != PENDING;
   }
 
   private int startOf(int index) {

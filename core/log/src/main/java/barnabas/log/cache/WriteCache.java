@@ -44,7 +44,7 @@ public final class WriteCache {
 
   private static final int LOAD_BYTES_MIN = 256 << 10;
 
-  /// Without readers, a busy journal uses this part of the cache.
+  /// Without readers, bytes beyond this part of the cache stay only to be sorted soon.
   private static final int UNREAD_SHARE = 8;
 
   /// An extent takes 24 bytes of an array that may be half empty, and some are added during a sync.
@@ -88,7 +88,7 @@ public final class WriteCache {
   private boolean wasRead;
 
   /// Whether it was read since the trim before the last.
-  private boolean hasReaders = true;
+  private boolean hasReaders;
 
   /// When responses were last allowed to pin bytes.
   private long unpinnedNanos;
@@ -304,6 +304,9 @@ public final class WriteCache {
     flushedBytes.add(areSorted ? bytes : 0);
     dirtyBytes -= bytes;
     Invariant.ordered(0, dirtyBytes, "dirty bytes must be counted once", tail);
+    if (areSorted && exceedsUnreadShare()) {
+      evictSorted();
+    }
     resumeSoon();
   }
 
@@ -324,10 +327,7 @@ public final class WriteCache {
   /// An append that is too large for the cache is admitted once the cache is half empty.
   private boolean hasMemory(int bytes) {
     // Nobody needs these bytes again, and a few pages stay in the processor's caches.
-    while (isJournalBusy
-        && !hasReaders
-        && pool.ownedBytes() > settings.bytesMax() / UNREAD_SHARE
-        && chain.evictBefore(Long.MAX_VALUE)) {}
+    while (isJournalBusy && exceedsUnreadShare() && chain.evictBefore(Long.MAX_VALUE)) {}
     long limit = Math.max(settings.bytesMax() - bytes, settings.bytesMax() / 2);
     while (pool.ownedBytes() > limit) {
       if (!chain.evictBefore(Long.MAX_VALUE)) {
@@ -335,6 +335,10 @@ public final class WriteCache {
       }
     }
     return !pool.awaitsSlab(bytes);
+  }
+
+  private boolean exceedsUnreadShare() {
+    return !hasReaders && pool.ownedBytes() > settings.bytesMax() / UNREAD_SHARE;
   }
 
   /// Sorted bytes stay for a few seconds if there are readers.
