@@ -37,11 +37,6 @@ public final class LogDirectory {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectory.class);
 
-  /// How many of a loop's logs are checkpointed concurrently: few under load, many at shutdown.
-  private static final int SNAPSHOTS_UNDER_LOAD = 2;
-
-  private static final int SNAPSHOTS_AT_STOP = 32;
-
   private final Disk disk;
   private final Loop loop;
   private final LogDirectorySettings settings;
@@ -51,22 +46,17 @@ public final class LogDirectory {
   private final boolean clean;
   private final Randomness randomness;
   private final Meter meter;
-  private final Meter.Counter checkpoints;
-  private final Meter.Timing checkpointTimes;
+
   private final FoundLogs found;
   private final Map<LogId, Long> lostFolders;
   private final List<LogId> futures;
   private final UnopenedLogs unopened;
   private final LogTable table;
+  private final DirectoryCheckpoints checkpoints;
   private final List<LogRegistry> registries = new ArrayList<>();
   private final List<Consumer<IOException>> listeners = new ArrayList<>();
   private @Nullable IOException failure;
-  private boolean checkpointing;
-  private boolean periodicCheckpoint;
-  private long checkpointBeganNanos;
-  private final List<Runnable> afterCheckpoint = new ArrayList<>();
-  private boolean again;
-  private int snapshotsAtOnce = SNAPSHOTS_UNDER_LOAD;
+
   private boolean stopped;
 
   private LogDirectory(
@@ -81,8 +71,6 @@ public final class LogDirectory {
     this.settings = settings;
     this.randomness = randomness;
     this.meter = meter;
-    this.checkpoints = meter.counter("log_checkpoints", "directory", disk.path());
-    this.checkpointTimes = meter.timing("log_checkpoint_seconds", "directory", disk.path());
     this.clean = from.clean();
     this.found = new FoundLogs(from);
     this.lostFolders = from.lostEnds().folders();
@@ -100,8 +88,10 @@ public final class LogDirectory {
             () -> registries.stream().map(LogRegistry::compactions).toList(),
             meter,
             disk.path());
+    this.checkpoints =
+        new DirectoryCheckpoints(
+            loop, settings, journal, table, registries, meter, disk.path(), this::offline);
     journal.onFailure(loop, this::offline);
-    loop.after(settings.checkpointMs(), this::tick);
   }
 
   /// Opens a directory: replays its journal and recovers the logs that were loaded.
@@ -259,7 +249,7 @@ public final class LogDirectory {
     }
     // An offline directory completes no checkpoint.
     onOffline(_ -> loop.post(() -> stopJournal(outcome)));
-    snapshotsAtOnce = SNAPSHOTS_AT_STOP;
+    checkpoints.hurry();
     // Twice: a log that was being checkpointed already is not asked again the first time.
     Runnable last = () -> checkpoint(() -> checkpoint(() -> stopJournal(outcome)));
     compactor.stop(() -> unloadForStop(last));
@@ -278,6 +268,7 @@ public final class LogDirectory {
       return;
     }
     stopped = true;
+    checkpoints.stop();
     if (failure != null) {
       outcome.failed(failure);
       return;
@@ -316,76 +307,13 @@ public final class LogDirectory {
   ///
   /// @param done called when they are durable; never if the directory goes offline
   public void checkpoint(Runnable done) {
-    checkpoint(false, done);
-  }
-
-  private void checkpoint(boolean periodic, Runnable done) {
-    loop.requireCurrent();
-    afterCheckpoint.add(done);
-    if (checkpointing) {
-      again = true;
-      return;
-    }
-    checkpointing = true;
-    periodicCheckpoint = periodic;
-    checkpointBeganNanos = loop.nanos();
-    afterCheckpoint.add(journal.checkpointBegins());
-    List<Runnable> waiting = List.copyOf(afterCheckpoint);
-    afterCheckpoint.clear();
-    int[] left = {registries.size()};
-    if (registries.isEmpty()) {
-      store(waiting);
-    }
-    for (LogRegistry registry : List.copyOf(registries)) {
-      registry
-          .loop()
-          .post(
-              () ->
-                  registry.snapshot(
-                      snapshotsAtOnce,
-                      periodic,
-                      entries ->
-                          loop.post(
-                              () -> {
-                                table.update(entries);
-                                if (--left[0] == 0) {
-                                  store(waiting);
-                                }
-                              })));
-    }
-  }
-
-  private void store(List<Runnable> waiting) {
-    if (failure != null) {
-      return;
-    }
-    table.store(
-        Outcome.of(
-            _ -> {
-              checkpointing = false;
-              checkpoints.add(1);
-              checkpointTimes.record(loop.nanos() - checkpointBeganNanos);
-              waiting.forEach(Runnable::run);
-              if (again) {
-                again = false;
-                checkpoint(() -> {});
-              }
-            },
-            this::offline));
-  }
-
-  private void tick() {
-    if (failure == null && !stopped) {
-      if (!checkpointing) {
-        checkpoint(true, () -> {});
-      }
-      loop.after(settings.checkpointMs(), this::tick);
-    }
+    checkpoints.run(done);
   }
 
   private void offline(IOException cause) {
     if (failure == null) {
       failure = cause;
+      checkpoints.fail();
       LOG.error("log directory {} is offline", disk.path(), cause);
       registries.forEach(registry -> notifyOfFailure(registry, cause));
       table.fail(cause);
@@ -448,14 +376,13 @@ public final class LogDirectory {
     }
 
     @Override
+    public void appended(long bytes) {
+      loop.post(() -> checkpoints.appended(bytes));
+    }
+
+    @Override
     public void checkpointSoon() {
-      loop.post(
-          () -> {
-            // A periodic checkpoint may leave logs out.
-            if ((!checkpointing || (periodicCheckpoint && !again)) && failure == null && !stopped) {
-              checkpoint(() -> {});
-            }
-          });
+      loop.post(checkpoints::soon);
     }
 
     @Override

@@ -8,8 +8,8 @@ import barnabas.log.journal.JournalSettings;
 ///
 /// @param checkpointMs the checkpoint interval; recovery scans the data appended since the last
 ///   checkpoint
-/// @param checkpointBytes one loop's appends trigger an early checkpoint after this many bytes, or
-///   a multiple if many logs have changed
+/// @param checkpointBytes the appends of all loops trigger an early checkpoint after this many
+///   bytes, or a multiple if many logs have changed
 /// @param retentionDelayMs the delay from startup to the first retention check
 /// @param retentionIntervalMs the interval between retention checks
 /// @param journal the journal's sizes

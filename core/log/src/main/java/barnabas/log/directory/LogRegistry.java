@@ -61,7 +61,7 @@ public final class LogRegistry {
   private final CreationQueue creations;
   private final ProducerLimit producerLimit;
   private final Meter.Counter repairs;
-  private final CheckpointTrigger checkpointTrigger;
+  private final CheckpointTrigger.Counter appends;
   private @Nullable Refusal offline;
 
   LogRegistry(
@@ -75,8 +75,8 @@ public final class LogRegistry {
       LogDirectorySettings settings) {
     this.directory = directory;
     this.journal = journal;
-    this.checkpointTrigger =
-        new CheckpointTrigger(settings.checkpointBytes(), () -> dirtyLogs().size());
+    this.appends = new CheckpointTrigger.Counter(settings.checkpointBytes(), directory::appended);
+
     this.afterRecovery = new RecoveryCheckpoint(loop, directory);
     this.repairs = meter.counter("log_repairs");
     this.settings = settings;
@@ -382,9 +382,13 @@ public final class LogRegistry {
   void snapshot(int atOnce, boolean periodic, Consumer<Map<LogId, Checkpoint.Entry>> captured) {
     var checkpoint = new RegistryCheckpoint(this, dirtyLogs(), atOnce, captured);
     if (!(periodic && checkpoint.postponeSome())) {
-      checkpointTrigger.reset();
+      appends.reset();
     }
     checkpoint.advance();
+  }
+
+  CheckpointTrigger.Changes changes() {
+    return new CheckpointTrigger.Changes(appends.bytes(), dirtyLogs().size());
   }
 
   private ArrayDeque<PartitionLog> dirtyLogs() {
@@ -451,9 +455,7 @@ public final class LogRegistry {
 
     @Override
     public void appended(int bytes) {
-      if (checkpointTrigger.appended(bytes)) {
-        directory.checkpointSoon();
-      }
+      appends.appended(bytes);
     }
 
     @Override

@@ -35,6 +35,9 @@ interface RegistryListener {
   /// @param outcome delivered once its summary is durably gone
   void forget(LogId log, Loop owner, Outcome<LogId> outcome);
 
+  /// See [CheckpointTrigger].
+  void appended(long bytes);
+
   /// Requests an early checkpoint.
   void checkpointSoon();
 

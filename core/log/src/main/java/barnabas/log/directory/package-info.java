@@ -11,7 +11,7 @@
 ///
 /// ```
 /// journal loop                      each loop with logs
-/// LogDirectory asks all loops  -->  RegistryCheckpoint syncs the changed logs
+/// DirectoryCheckpoints asks    -->  RegistryCheckpoint syncs the changed logs
 /// LogTable takes the entries   <--  and reports their recovery points
 /// the file `checkpoint` is replaced
 /// ```

@@ -30,6 +30,34 @@ final class LogRegistryTest {
   }
 
   @Test
+  void theAppendsOfAllLoopsCountTogether() {
+    LogWorld w = new LogWorld(1, SimTuning.CALM);
+    w.checkpointBytes = CHECKPOINT_BYTES;
+    w.start();
+    w.create(LogWorld.LOG);
+    var batch = LogWorld.batch(0, 0, 1_000, "x".repeat(CHECKPOINT_BYTES * 2 / 3));
+    w.appendSynced("x".repeat(CHECKPOINT_BYTES * 2 / 3));
+    w.world.runFor(1_000);
+    assertThat(w.log.segmented().snapshots().isDirty()).isTrue();
+
+    w.node
+        .loop("journal")
+        .post(
+            () ->
+                w.directory.createRegistry(
+                    w.node.loop("l1"),
+                    other ->
+                        other.create(
+                            new LogId(LogWorld.LOG.topicId(), 9),
+                            w.settings,
+                            w.hearing(),
+                            Outcome.of(log -> log.append(batch.bytes()), LogWorld::fail))));
+    w.world.runFor(1_000);
+
+    assertThat(w.log.segmented().snapshots().isDirty()).isFalse();
+  }
+
+  @Test
   void aLogThatIsMadeAnewInheritsNothingFromCheckpointOrJournal() {
     LogWorld w = LogWorld.calm();
     w.appendSynced("old", "old", "old");

@@ -347,7 +347,7 @@ public final class LogWorld {
     throw new AssertionError(cause);
   }
 
-  private LogListener hearing() {
+  LogListener hearing() {
     Consumer<String> hear = heard::add;
     return new LogListener() {
       @Override
