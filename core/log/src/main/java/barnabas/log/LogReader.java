@@ -157,6 +157,9 @@ final class LogReader {
               environment
                   .loop()
                   .post(() -> read(wanted.before(range.nextOffset()), result, rounds));
+            } else if (wanted.purpose() == ReadPlan.Purpose.FETCH && !tail.isStalled()) {
+              // The sorter will get there in its turn.
+              result.accept(nothingAt(wanted.offset()));
             } else {
               result.accept(refused(new DiskFull(environment.disk().path())));
             }

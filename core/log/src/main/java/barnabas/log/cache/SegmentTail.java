@@ -218,7 +218,8 @@ public final class SegmentTail {
     }
     extents.add(length, chainPosition, address);
     if (cache.extentAdded(extents.count()) && syncWanted <= synced()) {
-      syncWanted = Math.max(journaled, flushed);
+      // The extents of cached bytes stay, so a topic without syncs is not synced for their sake.
+      syncWanted = Math.max(journaled, start() > synced() ? flushed : 0);
       schedule();
     }
   }

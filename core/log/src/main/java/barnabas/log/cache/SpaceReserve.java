@@ -10,7 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One loop's share of the file `reserve`, which holds disk space for the bytes that are not in the
-/// journal yet, and for sorting the journal's oldest file. Owned by that loop.
+/// journal yet, and its claim on the common space for sorting the journal's oldest file. Owned by
+/// that loop.
 ///
 /// A flush that finds the disk full takes its space from the file. No append is admitted until that
 /// space is reserved again. All changes of the file run in one lane, so that one loop's growth
@@ -43,6 +44,11 @@ final class SpaceReserve {
   /// The space that appends may count on; none after a flush found the disk full.
   long usableBytes() {
     return spentBytes > 0 ? 0 : shareBytes;
+  }
+
+  /// The part of that which no other loop counts on.
+  long ownBytes() {
+    return Math.max(0, usableBytes() - backlogBytes);
   }
 
   boolean isSpent() {

@@ -98,6 +98,7 @@ public final class WriteCache {
   private boolean growing;
   private boolean growthFailed;
   private boolean trimDue;
+  private boolean evictionDue;
 
   /// @param failed takes the directory offline
   public WriteCache(
@@ -253,7 +254,7 @@ public final class WriteCache {
   boolean maySortOutOfTurn() {
     Disk.Space space = disk.space();
     return !lacksSpace()
-        && (dirtyBytes <= reserve.usableBytes()
+        && (dirtyBytes <= reserve.ownBytes()
             || space.freeBytes() >= Math.min(space.totalBytes() / 4, OUT_OF_TURN_FREE_BYTES));
   }
 
@@ -304,8 +305,9 @@ public final class WriteCache {
     flushedBytes.add(areSorted ? bytes : 0);
     dirtyBytes -= bytes;
     Invariant.ordered(0, dirtyBytes, "dirty bytes must be counted once", tail);
-    if (areSorted && exceedsUnreadShare()) {
-      evictSorted();
+    if (areSorted && !evictionDue && exceedsUnreadShare()) {
+      evictionDue = true;
+      loop.atTurnEnd(this::evictSorted);
     }
     resumeSoon();
   }
@@ -343,6 +345,7 @@ public final class WriteCache {
 
   /// Sorted bytes stay for a few seconds if there are readers.
   private void evictSorted() {
+    evictionDue = false;
     long position = hasReaders ? earlierEnd : chain.end();
     for (Iterator<SegmentTail> all = dirty.iterator();
         all.hasNext() && position > chain.start(); ) {

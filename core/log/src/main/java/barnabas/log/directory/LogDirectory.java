@@ -46,7 +46,6 @@ public final class LogDirectory {
   private final boolean clean;
   private final Randomness randomness;
   private final Meter meter;
-
   private final FoundLogs found;
   private final Map<LogId, Long> lostFolders;
   private final List<LogId> futures;
@@ -56,7 +55,6 @@ public final class LogDirectory {
   private final List<LogRegistry> registries = new ArrayList<>();
   private final List<Consumer<IOException>> listeners = new ArrayList<>();
   private @Nullable IOException failure;
-
   private boolean stopped;
 
   private LogDirectory(

@@ -76,7 +76,6 @@ public final class LogRegistry {
     this.directory = directory;
     this.journal = journal;
     this.appends = new CheckpointTrigger.Counter(settings.checkpointBytes(), directory::appended);
-
     this.afterRecovery = new RecoveryCheckpoint(loop, directory);
     this.repairs = meter.counter("log_repairs");
     this.settings = settings;

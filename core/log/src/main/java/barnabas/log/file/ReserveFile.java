@@ -30,7 +30,6 @@ public final class ReserveFile {
         long size = file.size();
         long freed = Math.max(size / 16, journalFileBytes) + (long) START_BYTES_PER_LOG * logCount;
         file.resize(Math.max(0, size - freed));
-
       } catch (IOException cause) {
         LogTasks.full(cause);
       } finally {
@@ -79,18 +78,20 @@ public final class ReserveFile {
   /// The bytes that were freed, and how many of them were the caller's.
   public record Freed(long bytes, long ofShare) {}
 
-  /// Frees up to so many bytes: first those of no share, then those of the caller's. The shares of
-  /// other loops stay, since their appends count on them.
+  /// Frees up to so many bytes: first what the last run has left, then the caller's share, then the
+  /// common space for sorting. The shares of other loops stay, since their appends count on them.
   public Freed free(Folder folder, long bytes, long shareBytes) throws IOException {
     try {
       DiskFile file = folder.open(LogFiles.RESERVE);
       try {
         long size = file.size();
         long unowned = Math.max(0, size - sharesBytes);
+        long leftover = Math.max(0, unowned - Math.min(backlogsBytes, JournalFiles.BYTES_MAX));
         long freed = Math.min(Math.min(bytes, size), unowned + shareBytes);
+        long ofShare = Math.clamp(freed - leftover, 0, shareBytes);
         file.resize(size - freed);
-        sharesBytes -= Math.max(0, freed - unowned);
-        return new Freed(freed, Math.max(0, freed - unowned));
+        sharesBytes -= ofShare;
+        return new Freed(freed, ofShare);
       } finally {
         file.close();
       }

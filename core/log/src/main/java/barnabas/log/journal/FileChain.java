@@ -57,8 +57,8 @@ final class FileChain {
   /// What filling would have cost the last groups, less what it would have saved them.
   private long fillingCostBytes;
 
-  /// The size of freed files that an erasure or damage has kept from being used again. A bounded
-  /// journal may replace them, or appends would wait until the whole backlog is sorted.
+  /// The size of freed files that were unfit to be used again. A bounded journal may replace them,
+  /// or appends would wait until the whole backlog is sorted.
   private long deletedBytes;
 
   /// The journal's part.
@@ -127,6 +127,9 @@ final class FileChain {
     for (File each : used) {
       each.firstGroup = from.head().startGroup();
       each.batchBytes = each.size - each.size / 8;
+      // The last run may have left its open file and its spare without zeros.
+      each.isUnwritten =
+          each.size > settings.fileBytesMin() && each.number >= used.getLast().number - 1;
     }
     this.usedBytes = used.stream().mapToLong(each -> each.size).sum();
     // A file after the journal's start is a spare of the last run, and is freed with the others.
@@ -261,12 +264,11 @@ final class FileChain {
       File file = used.remove();
       Invariant.check(file != current, "the current file must not be freed", number);
       usedBytes -= file.size;
-      deletedBytes =
-          Math.min(deletedBytes + (file.mustDelete ? file.size : 0), settings.fileBytesMax());
+      boolean isUnfit = file.mustDelete || file.isUnwritten;
+      deletedBytes = Math.min(deletedBytes + (isUnfit ? file.size : 0), settings.fileBytesMax());
       boolean isReusable =
           !lacksSpace
-              && !file.mustDelete
-              && !file.isUnwritten
+              && !isUnfit
               && file.size >= settings.fileBytesMin()
               && file.size % Folder.SECTOR_BYTES == 0;
       (isReusable && spareBytes() < settings.fileBytesMax() ? toRecycle : gone).add(file);

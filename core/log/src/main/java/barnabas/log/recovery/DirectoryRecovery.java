@@ -93,7 +93,6 @@ public final class DirectoryRecovery {
     SharedSync syncs = folder.shareSyncs(evidence.isMarkedClean() ? 0 : evidence.logs().size());
     long floor = evidence.highestFloor();
     JournalReplay journal = JournalReplay.open(folder, settings, 1 + floor);
-
     var writes = new ReplayedWrites(folder);
     journal.forEach((frame, payload) -> replay(evidence, writes, frame, payload));
     journal.sync();

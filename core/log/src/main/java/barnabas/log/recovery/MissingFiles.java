@@ -12,6 +12,7 @@ import barnabas.world.Folder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
@@ -141,7 +142,7 @@ final class MissingFiles {
       throws IOException {
     for (Extent next = index.first(each -> each.end() > sortedBytes); next != null; ) {
       long runEnd =
-          runs.floorKey(next.file()) instanceof Long first ? runs.getOrDefault(first, -1L) : -1;
+          runs.floorEntry(next.file()) instanceof Map.Entry<Long, Long> run ? run.getValue() : -1;
       if (runEnd < next.file()) {
         missing.add(next.file());
       }

@@ -279,6 +279,12 @@ final class WriteCacheTest {
 
     assertThat(grown).containsOnly(31L << 20);
     assertThat(w.medium().size(LogFiles.RESERVE)).isEqualTo((4 << 20) + JournalFiles.BYTES_MAX);
+    w.onDisk(
+        folder -> {
+          assertThat(file.free(folder, 3 << 20, 1 << 20))
+              .isEqualTo(new ReserveFile.Freed(3 << 20, 1 << 20));
+          return file;
+        });
   }
 
   @Test
