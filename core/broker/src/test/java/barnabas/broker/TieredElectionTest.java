@@ -157,6 +157,28 @@ final class TieredElectionTest {
     topic.assertReadsFrom(10);
   }
 
+  @Test
+  void anUncleanLeaderDoesNotTakeTheObjectsBackWhenItsLogPassesTheirEnd() {
+    TieredTopic topic = withOutdatedReplica();
+    topic.store.faults(SimObjectStore.Faults.NONE);
+    topic.awaitOnlyRemote();
+    topic.store.faults(SimObjectStore.Faults.OUTAGE);
+    topic.configure("remote.log.delete.on.disable", "true");
+    topic.configure("remote.storage.enable", "false");
+    topic.nodes.stop(4);
+    topic.nodes.start(5);
+    topic.nodes.submit(new ElectLeaders(true, null));
+    topic.nodes.world.runFor(1_000);
+    topic.end = 2;
+
+    topic.write(4);
+    topic.nodes.world.runFor(10_000);
+    topic.store.faults(SimObjectStore.Faults.NONE);
+
+    topic.await(() -> topic.objects(".data").isEmpty());
+    topic.assertReadsFrom(0);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theObjectsStayWhileNoSecondReplicaHasReadTheOnlyLocalCopy(boolean forgetsHighWatermark)

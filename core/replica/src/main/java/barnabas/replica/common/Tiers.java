@@ -32,12 +32,13 @@ public record Tiers(PartitionLog log, TierSettings settings, Leadership leadersh
   }
 
   /// After tiering is switched off, the objects stay readable until each replica has the records
-  /// that another one has. That needs objects that this log continues. After a recovery, its epochs
-  /// decide that, once they are loaded.
+  /// that another one has. That needs objects that this log continues. After a recovery or an
+  /// unclean election, its epochs decide that, once they are loaded.
   private boolean completesLog() {
     return log.endOffset() >= pointer().endOffset()
         && !log.settings().compaction().enabled()
-        && !(pointer().awaitsAdoption(leadership.leaderEpoch())
+        && !((pointer().awaitsAdoption(leadership.leaderEpoch())
+                || leadership.mayHaveLostRecordsOf(pointer().manifest().lastEpoch()))
             && log.startOffset() < log.endOffset()
             && isLastEpochLoaded()
             && hasOtherEpoch());
