@@ -80,6 +80,9 @@ public final class SimConnection implements Connection {
       if (closed) {
         payload.release();
       } else {
+        if (!isInItsFiles(payload)) {
+          throw new IllegalStateException("a slice extends past the end of its file");
+        }
         outgoing.add(payload);
         queuedBytes += payload.size();
       }
@@ -326,6 +329,11 @@ public final class SimConnection implements Connection {
   /// are passed over.
   private @Nullable ByteBuffer leaving() {
     while (leaving == null && !outgoing.isEmpty()) {
+      if (!isInItsFiles(outgoing.element())) {
+        // As on a real socket: a former leader may truncate records that it has queued.
+        close("a file was cut while its slice was queued");
+        return null;
+      }
       leaving = bytesOf(outgoing.element());
       releaseLeft();
     }
@@ -337,6 +345,19 @@ public final class SimConnection implements Connection {
       leaving = null;
       outgoing.remove().release();
     }
+  }
+
+  private static boolean isInItsFiles(Payload payload) {
+    return switch (payload) {
+      case Payload.Sequence sequence ->
+          sequence.parts().stream().allMatch(SimConnection::isInItsFiles);
+      case FileSlice slice when slice.size() > 0 && slice.file() instanceof SimFile file -> {
+        ByteBuffer last = ByteBuffer.allocate(1);
+        file.readCached(slice.position() + slice.size() - 1, last);
+        yield !last.hasRemaining();
+      }
+      default -> true;
+    };
   }
 
   /// What would be sent for a payload, which may be a slice of a simulated file.
@@ -353,9 +374,6 @@ public final class SimConnection implements Connection {
       case FileSlice slice when slice.file() instanceof SimFile file -> {
         ByteBuffer bytes = ByteBuffer.allocate(slice.size());
         file.readCached(slice.position(), bytes);
-        if (bytes.hasRemaining()) {
-          throw new IllegalStateException("a slice extends past the end of its file");
-        }
         return bytes.flip();
       }
       default ->
