@@ -23,7 +23,7 @@ final class CheckpointTrigger {
   private final Runnable checkpointSoon;
   private long reportedBytes;
 
-  /// What has changed in some logs since their last checkpoint.
+  /// The appended bytes and the changed logs since the last checkpoint.
   record Changes(long bytes, int logs) {}
 
   /// Counts one loop's appends, and reports them now and then. Owned by that loop.

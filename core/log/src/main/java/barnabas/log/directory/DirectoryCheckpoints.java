@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /// Runs a directory's checkpoints, one at a time: each registry prepares its changed logs, and then
 /// the entries of all are stored. Owned by the directory's loop.
 final class DirectoryCheckpoints {
-  /// How many of a loop's logs are checkpointed concurrently: few under load, many at shutdown.
+  /// The number of a loop's logs that are checkpointed at a time: few under load, many at a stop.
   private static final int SNAPSHOTS_UNDER_LOAD = 2;
 
   private static final int SNAPSHOTS_AT_STOP = 32;

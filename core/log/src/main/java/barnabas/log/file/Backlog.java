@@ -17,7 +17,7 @@ public record Backlog(long segmentBase, int position, long firstFile, boolean is
     return new Backlog(segmentBase, position, firstFile, true);
   }
 
-  /// What is left of it after some sorting; null if nothing is.
+  /// The rest after some sorting, with this one's doubt; null if there is no rest.
   public @Nullable Backlog continuedBy(@Nullable Backlog rest) {
     return rest != null && isDoubted ? rest.doubted() : rest;
   }

@@ -54,7 +54,7 @@ final class FileChain {
 
   private boolean lacksSpace;
 
-  /// What filling would have cost the last groups, less what it would have saved them.
+  /// The cost of zeros for the last groups, less the cost of their writes to unwritten blocks.
   private long fillingCostBytes;
 
   /// The size of freed files that were unfit to be used again. A bounded journal may replace them,

@@ -6,7 +6,7 @@ import barnabas.world.EndMark;
 import barnabas.world.Folder;
 import java.io.IOException;
 
-/// What the journal's header says about its files.
+/// The journal's files that must exist, according to its header.
 ///
 /// @param oldest the files before this number were freed
 /// @param any whether some file must exist
