@@ -245,7 +245,7 @@ enum Metric {
   JOURNAL_UNSORTED_BYTES(
       METER_GAUGE,
       "directory",
-      "Bytes of records that are only in the journal, as of its last full file."),
+      "Bytes of records that are only in the journal. It may be a minute old."),
   LOG_CACHE_FLUSHED_BYTES(
       METER_COUNTER, "directory", "Bytes written from the write cache to segment files."),
   LOG_CACHE_WAITS(
