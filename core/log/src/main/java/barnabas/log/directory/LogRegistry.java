@@ -44,7 +44,6 @@ public final class LogRegistry {
 
   private final RegistryListener directory;
   private final LogEnvironment environment;
-  private final LogDirectorySettings settings;
 
   private final TreeMap<LogId, PartitionLog> logs = new TreeMap<>();
 
@@ -78,7 +77,6 @@ public final class LogRegistry {
     this.appends = new CheckpointTrigger.Counter(settings.checkpointBytes(), directory::appended);
     this.afterRecovery = new RecoveryCheckpoint(loop, directory);
     this.repairs = meter.counter("log_repairs");
-    this.settings = settings;
     this.compactions = new RegistryCompactions(loop);
     this.creations = new CreationQueue(loop, disk);
     this.producerLimit = new ProducerLimit(loop, withFiles.values(), settings.producersMax());
