@@ -5,6 +5,7 @@ import barnabas.log.file.ExtentIndex.Extent;
 import barnabas.log.file.JournalFiles;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.LogMetadata;
 import barnabas.log.file.LogTasks;
 import barnabas.log.journal.NeededFiles;
 import barnabas.world.DiskFile;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -43,6 +45,10 @@ final class MissingFiles {
   ///   empty while nothing is sorted, and some tools don't copy empty files
   /// @param journalFiles those with unsorted bytes of the log that are missing or empty
   record OfLog(LogId log, List<String> segments, NavigableSet<Long> journalFiles) {
+    boolean isEmpty() {
+      return segments.isEmpty() && journalFiles.isEmpty();
+    }
+
     List<String> faults() {
       List<String> faults = new ArrayList<>();
       segments.forEach(name -> faults.add(name + ": missing; a start creates it empty"));
@@ -69,7 +75,7 @@ final class MissingFiles {
   void check(List<LogId> logs) throws IOException {
     NeededFiles needed = NeededFiles.read(folder);
     for (OfLog each : folder.map(logs, this::of)) {
-      if (!each.segments.isEmpty() || !each.journalFiles.isEmpty()) {
+      if (!each.isEmpty()) {
         incomplete.add(each);
         awaited.addAll(each.journalFiles.tailSet(needed.oldest()));
       }
@@ -120,8 +126,20 @@ final class MissingFiles {
   /// Changes nothing, so several threads may call it.
   OfLog of(LogId log) throws IOException {
     LogListing files = LogListing.of(folder.list(log.folderName()));
+    OfLog missing = of(log, files, files.extentFiles());
+    if (missing.isEmpty()
+        || !(LogMetadata.read(folder, log) instanceof LogMetadata.Stored stored)) {
+      return missing;
+    }
+    // A power cut may bring back the extents of a segment that retention has deleted. Their numbers
+    // may even be of an earlier journal, since a stop before `finalize` resets them.
+    Long first = files.segments().floor(stored.facts().startOffset());
+    return first == null ? missing : of(log, files, files.extentFiles().tailSet(first));
+  }
+
+  private OfLog of(LogId log, LogListing files, Set<Long> bases) throws IOException {
     var missing = new OfLog(log, new ArrayList<>(), new TreeSet<>());
-    for (long base : files.extentFiles()) {
+    for (long base : bases) {
       boolean exists = files.segments().contains(base);
       if (!exists) {
         missing.segments.add(LogFiles.segmentName(base));
