@@ -69,9 +69,7 @@ public final class SegmentTail {
   private long journaledOffset;
   private long endOffset;
 
-  /// The ends of the last append that went to the journal, and of the last that did not.
-  private int framesEnd;
-
+  /// The end of the last append that did not go to the journal.
   private int bypassEnd;
 
   /// Keeps the bytes in memory that are neither in the journal nor in the file.
@@ -194,7 +192,6 @@ public final class SegmentTail {
   /// Notes bytes that the journal's writer has copied into the chain.
   public void addFrame(int length, long chainPosition) {
     add(length, chainPosition, TailExtents.PENDING);
-    framesEnd = end;
   }
 
   /// Copies an append that will not go to the journal. The caller must request its flush.
@@ -239,7 +236,7 @@ public final class SegmentTail {
   public boolean hasBacklog() {
     return flushed < end
         && (indexed > flushed
-            || framesEnd - flushed > cache.settings().flushBytes()
+            || extents.framesEnd() - flushed > cache.settings().flushBytes()
             || start() > flushed);
   }
 
@@ -358,7 +355,7 @@ public final class SegmentTail {
 
   /// When its last frame was written.
   public long writtenNanos() {
-    return journaled < framesEnd ? cache.loop().nanos() : grownNanos;
+    return journaled < extents.framesEnd() ? cache.loop().nanos() : grownNanos;
   }
 
   public int unsortedBytes() {

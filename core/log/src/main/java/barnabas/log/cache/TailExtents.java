@@ -46,6 +46,11 @@ final class TailExtents {
     return from;
   }
 
+  /// The end of the last extent that goes to the journal.
+  int framesEnd() {
+    return framesEnd;
+  }
+
   int count() {
     return count;
   }

@@ -50,7 +50,8 @@ public final class WriteCache {
   /// An extent takes 24 bytes of an array that may be half empty, and some are added during a sync.
   private static final int BYTES_PER_EXTENT = 64;
 
-  /// The free space is known only once a second, and a fast disk sorts about this much meanwhile.
+  /// The free space is known only once a second, so sorting out of turn needs room for two seconds
+  /// of the device's bandwidth. That may not be measured yet, so this is the least.
   private static final long OUT_OF_TURN_FREE_BYTES = 1 << 30;
 
   private final Loop loop;
@@ -253,9 +254,10 @@ public final class WriteCache {
   /// take their space twice meanwhile, and thousands of logs could fill the disk.
   boolean maySortOutOfTurn() {
     Disk.Space space = disk.space();
+    long freeBytesMin = Math.max(OUT_OF_TURN_FREE_BYTES, 2 * disk.device().bytesPerSecond());
     return !lacksSpace()
         && (dirtyBytes <= reserve.ownBytes()
-            || space.freeBytes() >= Math.min(space.totalBytes() / 4, OUT_OF_TURN_FREE_BYTES));
+            || space.freeBytes() >= Math.min(space.totalBytes() / 4, freeBytesMin));
   }
 
   Loop loop() {

@@ -172,11 +172,11 @@ public final class JournalReplay {
       }
       read = true;
     }
-    while (!holes.isEmpty() && lacksGroupsFrom(holes.firstKey())) {
+    while (!holes.isEmpty() && lacksGroupsFrom(folder, holes.firstKey())) {
       wereDurableBefore(holes.firstKey() + 1);
     }
-    if (lacksGroupsFrom(nextGroup)) {
-      JournalDamage last = lacksGroupsFrom(nextGroup + 1) ? null : incomplete;
+    if (lacksGroupsFrom(folder, nextGroup)) {
+      JournalDamage last = lacksGroupsFrom(folder, nextGroup + 1) ? null : incomplete;
       String message = "the journal lacks synced groups from %d on".formatted(nextGroup);
       damages.add(
           last == null
@@ -191,7 +191,8 @@ public final class JournalReplay {
     }
   }
 
-  private boolean lacksGroupsFrom(long group) throws IOException {
+  /// Whether a group with this number or a later one is known to have been durable.
+  static boolean lacksGroupsFrom(Folder folder, long group) throws IOException {
     return new EndMark(0, group).isBehind(folder, JournalFormat.END_FILE);
   }
 

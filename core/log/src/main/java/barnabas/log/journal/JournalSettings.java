@@ -86,8 +86,9 @@ public record JournalSettings(
     return Math.max(groupBytesMax / 64, Folder.SECTOR_BYTES);
   }
 
-  /// A write to a new file also waits until the file system has stored that the blocks are used.
-  /// That takes about as long as writing this many bytes, on a cloud volume and on a local disk.
+  /// A write to a new file also waits until the file system has stored that the blocks are used. On
+  /// a cloud volume, that takes about as long as writing this many bytes. The measured bandwidth
+  /// can't give this size, since it is too low under the light loads that need filled files.
   int unwrittenCostBytes() {
     return Math.max(groupBytesMax / 16, 2 * Folder.SECTOR_BYTES);
   }

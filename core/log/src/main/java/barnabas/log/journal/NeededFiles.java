@@ -2,7 +2,6 @@ package barnabas.log.journal;
 
 import barnabas.log.file.JournalFiles;
 import barnabas.world.DiskFile;
-import barnabas.world.EndMark;
 import barnabas.world.Folder;
 import java.io.IOException;
 
@@ -20,12 +19,12 @@ public record NeededFiles(long oldest, boolean any) {
     DiskFile file = folder.openDurable(JournalFormat.FILE);
     try {
       JournalHeader head = JournalReplay.readHead(file);
-      var start = new EndMark(0, head.startGroup());
+
       return new NeededFiles(
           oldestOf(head),
           !head.isOfRing()
               && (head.oldestFile() < JournalFiles.number(head.startPosition())
-                  || (!head.clean() && start.isBehind(folder, JournalFormat.END_FILE))));
+                  || (!head.clean() && JournalReplay.lacksGroupsFrom(folder, head.startGroup()))));
     } finally {
       file.close();
     }
