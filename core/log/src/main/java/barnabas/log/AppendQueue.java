@@ -119,7 +119,7 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
     if (state.settings().synced()) {
       syncNow();
     } else {
-      unsynced.forEach(tail -> tail.flush(Priority.URGENT));
+      unsynced.forEach(SegmentTail::flush);
       advance();
     }
   }
@@ -455,7 +455,7 @@ final class AppendQueue implements SegmentTail.Owner, WriteCache.Waiter {
     LogSettings settings = state.settings();
     relaxedEnd = append.endOffset;
     relaxedRecords += append.endOffset - append.baseOffset;
-    unsynced.forEach(each -> each.flush(Priority.URGENT));
+    unsynced.forEach(SegmentTail::flush);
     if (relaxedRecords >= settings.flushMessages()) {
       syncNow();
     } else if (flushTimer == Loop.Timer.NONE && settings.flushMs() < Long.MAX_VALUE) {

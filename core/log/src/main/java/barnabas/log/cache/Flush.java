@@ -143,13 +143,10 @@ record Flush(
     }
   }
 
-  private interface Synced<T> {
-    T run(SharedSync syncs) throws IOException;
-  }
-
   /// The work is repeated if its shared sync fails. That needs a descriptor of its own, and may
   /// report another program's write.
-  private static <T> T withSyncs(Folder folder, int count, Synced<T> work) throws IOException {
+  private static <T> T withSyncs(Folder folder, int count, Folder.Step<SharedSync, T> work)
+      throws IOException {
     try {
       return work.run(folder.shareSyncs(count));
     } catch (IOException cause) {

@@ -240,10 +240,10 @@ public final class SegmentTail {
             || start() > flushed);
   }
 
-  /// Requests that a task which opens the segment by name finds all bytes so far.
-  public void flush(Priority priority) {
+  /// Requests urgently that a task which opens the segment by name finds all bytes so far.
+  public void flush() {
     flushWanted = end;
-    if (priority == Priority.URGENT && storedBytes() < end) {
+    if (storedBytes() < end) {
       urgentEnd = end;
     }
     schedule();
@@ -263,7 +263,7 @@ public final class SegmentTail {
   /// Possibly before this call returns.
   public void flush(Runnable task) {
     int position = end;
-    flush(Priority.URGENT);
+    flush();
     await(() -> stalled || storedBytes() >= position, task);
   }
 

@@ -152,13 +152,8 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
     return count;
   }
 
-  /// Receives consecutive bytes, which are valid only during the call.
-  public interface Sink {
-    void accept(ByteBuffer bytes) throws IOException;
-  }
-
-  /// Passes exactly the bytes of a range to a sink.
-  public void read(int position, int count, Sink sink) throws IOException {
+  /// Passes exactly the bytes of a range to a sink. Each buffer is valid only during its call.
+  public void read(int position, int count, Folder.Action<ByteBuffer> sink) throws IOException {
     var range = new Range(position, position + count, sink);
     range.copyFile(fileBytes);
     range.copyExtents(stored);
@@ -280,10 +275,10 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
   /// A read in progress, whose bytes before `next` are delivered.
   private final class Range {
     private final int end;
-    private final Sink sink;
+    private final Folder.Action<ByteBuffer> sink;
     private int next;
 
-    Range(int position, int end, Sink sink) {
+    Range(int position, int end, Folder.Action<ByteBuffer> sink) {
       this.next = position;
       this.end = end;
       this.sink = sink;
@@ -294,7 +289,7 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
         var piece = ByteBuffer.allocate(Math.min(READ_BYTES, Math.min(limit, end) - next));
         hasMissedBytes |= file.read(next, piece) < piece.capacity();
         next += piece.capacity();
-        sink.accept(piece.clear());
+        sink.run(piece.clear());
       }
     }
 
@@ -326,7 +321,7 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
       fillUpTo(position);
       int count = Math.min(end, position + bytes.limit()) - next;
       if (count > 0) {
-        sink.accept(bytes.slice(next - position, count));
+        sink.run(bytes.slice(next - position, count));
         next += count;
       }
     }

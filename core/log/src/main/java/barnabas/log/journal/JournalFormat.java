@@ -82,10 +82,7 @@ public final class JournalFormat {
 
   /// Encodes the journal's header into `sector`, a buffer of one sector.
   static void putHead(ByteBuffer sector, JournalHeader head) {
-    sector.clear();
-    for (int i = 0; i < Folder.SECTOR_BYTES; i += Long.BYTES) {
-      sector.putLong(i, 0);
-    }
+    sector.clear().put(0, ZEROS, 0, Folder.SECTOR_BYTES);
     sector.putInt(0, HEAD_MAGIC);
     sector.putInt(8, head.version());
     sector.putInt(12, (head.clean() ? CLEAN : 0) | (head.finalized() ? FINALIZED : 0));
@@ -184,9 +181,7 @@ public final class JournalFormat {
   /// Appends a frame of so many bytes that belongs to no log.
   static void putPadding(CRC32C crc, ByteBuffer buffer, int bytes, int mask) {
     int offset = buffer.position();
-    for (int i = 0; i < bytes; i += Long.BYTES) {
-      buffer.putLong(0);
-    }
+    buffer.put(ZEROS.slice(0, bytes));
     int length = bytes - FrameHeader.BYTES;
     int checksum = FrameHeader.checksum(crc, buffer, offset + FrameHeader.BYTES, length);
     new FrameHeader(checksum, NO_LOG, 0, 0, 0, 0, 0, 0, length).write(crc, buffer, offset);

@@ -47,6 +47,7 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
 
   private final HostDisk disk;
   private final String path;
+  private final Path name;
   private final @Nullable Object key;
   private final FileChannel channel;
   private final boolean durable;
@@ -66,9 +67,6 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
   private long changesSynced;
   private boolean closed;
 
-  /// Computed at the first use, by any thread.
-  private @Nullable Path name;
-
   private @Nullable IOException syncFailure;
 
   /// The range that was last read ahead.
@@ -84,7 +82,8 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
     this.durable = durable;
     this.disk = disk;
     this.path = path;
-    this.key = DirectAccess.keyOf(Path.of(disk.path(), path));
+    this.name = Path.of(disk.path(), path);
+    this.key = DirectAccess.keyOf(name);
     this.channel = channel;
     this.cacheEstimate = cacheEstimate;
   }
@@ -234,12 +233,7 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
   /// The file's name when it was opened.
   @Override
   public Path name() {
-    Path known = name;
-    if (known == null) {
-      known = Path.of(disk.path(), path);
-      name = known;
-    }
-    return known;
+    return name;
   }
 
   private void inPieces(long position, List<ByteBuffer> sources, PieceWriter writer)

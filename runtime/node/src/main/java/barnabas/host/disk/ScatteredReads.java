@@ -2,6 +2,7 @@ package barnabas.host.disk;
 
 import barnabas.world.Disk;
 import barnabas.world.DiskFile.Range;
+import barnabas.world.Folder;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -26,16 +27,13 @@ final class ScatteredReads {
 
   private final LinkedHashMap<String, Use> files = new LinkedHashMap<>();
 
-  /// Brings ranges of a file into the page cache.
-  interface Loader {
-    void load(Range range) throws IOException;
-  }
-
   /// Has the chunks around the pieces loaded, if that pays. A reader waits for the chunks that
   /// another one is loading, since its own small reads would split the large ones.
   ///
+  /// @param loader brings a range of the file into the page cache
   /// @return the pieces that must be read from the device one by one
-  List<Range> load(String path, List<Range> pieces, Loader loader) throws IOException {
+  List<Range> load(String path, List<Range> pieces, Folder.Action<Range> loader)
+      throws IOException {
     Use use;
     boolean isDense;
     synchronized (this) {
@@ -60,7 +58,7 @@ final class ScatteredReads {
     synchronized (use) {
       due.andNot(use.loaded);
       for (int from = due.nextSetBit(0); from >= 0; from = due.nextSetBit(due.nextClearBit(from))) {
-        loader.load(
+        loader.run(
             new Range((long) from * CHUNK_BYTES, (due.nextClearBit(from) - from) * CHUNK_BYTES));
       }
       due.or(use.loaded);
