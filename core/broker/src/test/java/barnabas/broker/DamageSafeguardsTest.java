@@ -55,13 +55,20 @@ final class DamageSafeguardsTest {
     assertThat(Mutant.fails(test, script)).isTrue();
   }
 
-  @Test
-  void compactedRecordsStayLostIfOnlyTheStoredHighWatermarkCounts() throws Exception {
-    Object test =
-        mutant("replica.model.Leadership", "mayHaveLostRecordsOf")
-            .create(CompactedDivergenceTest.class);
+  /// Only one of thousands of mixed seeds has this case.
+  @ParameterizedTest
+  @CsvSource({
+    "log.PartitionLog, mayBeCompacted, false",
+    "replica.leader.Followers, mustCopyAgain, true",
+    "replica.model.Leadership, mayHaveLostRecordsOf, true"
+  })
+  void compactedRecordsStayLostUnlessTheLogIsCopiedAgain(
+      String type, String method, boolean losesCheckpoint) throws Exception {
+    Object test = mutant(type, method).create(CompactedDivergenceTest.class);
 
-    assertThat(Mutant.fails(test, "theFormerLeaderGetsBackWhatTheLostRecordsHaveSuperseded", true))
+    assertThat(
+            Mutant.fails(
+                test, "theFormerLeaderGetsBackWhatTheLostRecordsHaveSuperseded", losesCheckpoint))
         .isTrue();
   }
 

@@ -42,9 +42,11 @@ record VolumeNode(int id, Node process, CloudVolume volume, Path mount, int metr
     return !Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), content);
   }
 
-  /// Drops the segments of the partitions with this index from the page cache. Thread-safe.
+  /// Drops the segments of the partitions with this index from the page cache, and the journal,
+  /// which has their records until those are sorted. Thread-safe.
   void evict(int partition) throws IOException, InterruptedException {
-    String script = "for f in \"$0\"/data/*.$1/*.log; do dd if=\"$f\" iflag=nocache count=0; done";
+    String script =
+        "for f in \"$0\"/data/*.$1/*.log \"$0\"/data/journal/*; do dd if=\"$f\" iflag=nocache count=0 || [ ! -e \"$f\" ]; done";
     Program.output("sh", "-ec", script, mount.toString(), String.valueOf(partition));
   }
 

@@ -30,10 +30,6 @@ final class MixedSafeguards {
                 "compare the survivors' logs after a recovery",
                 gives("metadata.image.LastKnownElr", "hasAllReports", 1)),
             late(
-                "copy a compacted log again after a loss",
-                leavesOut("replica.follower.Follower", "truncate", "mayBeCompacted", 0),
-                gives("replica.leader.Followers", "mustCopyAgain", 0)),
-            late(
                 "rewind a queue to where the logs diverge",
                 gives(SHARE + "PositionEpochs", "diverged", 0)),
             late(
