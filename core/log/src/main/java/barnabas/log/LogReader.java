@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import barnabas.log.cache.PinnedRange;
 import barnabas.log.cache.SegmentTail;
 import barnabas.log.cache.WriteCache;
+import barnabas.log.cache.WriteCache.PinLimit;
 import barnabas.log.file.BlockCheck;
 import barnabas.log.file.BlockTable;
 import barnabas.log.file.Damage;
@@ -107,11 +108,16 @@ final class LogReader {
     return plan instanceof ReadPlan.Range range
         && segment.tail() instanceof SegmentTail tail
         && range.position() >= tail.start()
-        && mayUseCache(wanted);
+        && mayUseCache(wanted, PinLimit.CONSUMER);
   }
 
-  private boolean mayUseCache(ReadPlan.Request wanted) {
-    return !wanted.fromFile() && environment.cache().mayPin();
+  /// @param ofFetch the limit if a consumer reads
+  private boolean mayUseCache(ReadPlan.Request wanted, PinLimit ofFetch) {
+    return switch (wanted.purpose()) {
+      case UPLOAD -> false;
+      case FETCH -> environment.cache().mayPin(ofFetch);
+      case OTHER -> environment.cache().mayPin(PinLimit.BROKER);
+    };
   }
 
   /// Serves a range from the write cache, the segment's file or the journal.
@@ -133,7 +139,7 @@ final class LogReader {
     if (tail != null
         && cachedFrom < to
         && (from == cachedFrom || segment.isInFile(cachedFrom))
-        && mayUseCache(wanted)) {
+        && mayUseCache(wanted, PinLimit.CONSUMER)) {
       List<Payload> parts = tail.pin(cachedFrom, to).payloads();
       if (from < cachedFrom) {
         parts.addFirst(slice(segment.file(), from, cachedFrom - from));
@@ -141,7 +147,7 @@ final class LogReader {
       result.accept(batches(range, Payload.of(parts)));
     } else if (tail == null || segment.isInFile(to)) {
       result.accept(batches(range, slice(segment.file(), from, range.size())));
-    } else if (mayUseCache(wanted)) {
+    } else if (mayUseCache(wanted, PinLimit.REPLAY)) {
       readUnsorted(segment, range, wanted, result, rounds);
     } else if (!wanted.fromFile()
         && from < cachedFrom
@@ -193,12 +199,16 @@ final class LogReader {
           readEnded.run();
           cache.loaded();
         };
+    // The device works on the next range while the client takes this one.
+    int aheadEnd =
+        Math.clamp((long) to + range.size(), cachedFrom, Math.max(cachedFrom, tail.start()));
     withBytes(
         segment,
         from,
-        cachedFrom,
+        aheadEnd,
         bytes -> {
           loaded.fill(bytes);
+          bytes.readAhead(cachedFrom, aheadEnd);
           // The zeros in place of missing bytes may be the right bytes.
           return !bytes.hasMissedBytes()
               || new FileWindow(cached.after(loaded.after(bytes)), to)

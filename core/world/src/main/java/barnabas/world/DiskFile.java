@@ -44,6 +44,9 @@ public interface DiskFile extends ReadableFile {
   /// them may be of no interest. Only a hint.
   default void preload(List<Range> ranges) throws IOException {}
 
+  /// Begins a [#preload] that nobody waits for. It may be left out.
+  default void readAhead(List<Range> ranges) {}
+
   /// Like [#read], for bytes of those ranges.
   default int readPreloaded(long position, ByteBuffer target) throws IOException {
     return read(position, target);

@@ -133,6 +133,24 @@ public final class WriteCache {
     void refuse(IOException cause);
   }
 
+  /// A read may pin bytes while all responses together pin less than a part of the cache's size.
+  /// The parts differ, so that replays can't delay the consumers of new records, and no consumer
+  /// can make the followers drop out of the ISR.
+  public enum PinLimit {
+    /// A consumer reads from the journal's files.
+    REPLAY(2),
+    /// A consumer reads cached bytes.
+    CONSUMER(3),
+    /// A follower reads, or the broker itself.
+    BROKER(4);
+
+    private final int eighths;
+
+    PinLimit(int eighths) {
+      this.eighths = eighths;
+    }
+  }
+
   /// Whether an append of this size may be added to a tail now. If not, the waiter is notified
   /// later, once.
   public boolean admit(int bytes, Waiter waiter) {
@@ -173,15 +191,20 @@ public final class WriteCache {
     }
   }
 
-  /// Whether responses may pin more bytes. Clients that do not read their responses could otherwise
-  /// hold any amount of memory.
-  public boolean mayPin() {
-    boolean may = pool.pinnedBytes() < settings.bytesMax() / 2;
-    unpinnedNanos = may ? loop.nanos() : unpinnedNanos;
-    return may;
+  /// Whether a response may pin more bytes. Clients that do not read their responses could
+  /// otherwise hold any amount of memory.
+  public boolean mayPin(PinLimit limit) {
+    if (isBelow(PinLimit.REPLAY)) {
+      unpinnedNanos = loop.nanos();
+    }
+    return isBelow(limit);
   }
 
-  /// Whether [#mayPin] has been false for long, so that readers should not wait for it. Responses
+  private boolean isBelow(PinLimit limit) {
+    return pool.pinnedBytes() < settings.bytesMax() / 8 * limit.eighths;
+  }
+
+  /// Whether [#mayPin] has been false for replays for long, so that they should not wait. Responses
   /// that wait for the disk are no slow clients.
   public boolean isPinnedForLong() {
     return loads == 0 && loop.nanos() - unpinnedNanos >= PINNED_NANOS;

@@ -75,6 +75,15 @@ final class FrameReader {
     }
   }
 
+  /// Begins to load frames that lie in one file.
+  void readAhead(List<Wanted> frames) throws IOException {
+    if (folder.openIfExists(JournalFiles.path(frames.getFirst().extent.file()))
+        instanceof DiskFile file) {
+      file.readAhead(frames.stream().map(Wanted::range).toList());
+      file.close();
+    }
+  }
+
   private static void preload(DiskFile file, List<Wanted> frames) {
     try {
       file.preload(frames.stream().map(Wanted::range).toList());

@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The bytes of a segment: its file, followed by its [extents][ExtentIndex] in the journal. For use
 /// inside a disk task.
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// The segment may be sorted while it is read. Bytes that neither place has are read as zeros,
 /// which the checks of batches report as damage.
 public final class SegmentFile implements ReadableFile, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentFile.class);
+
   /// So many bytes of frames are read together.
   private static final int READ_BYTES = 1 << 20;
 
@@ -161,6 +165,45 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
     range.fillUpTo(range.end);
   }
 
+  /// Begins to load the frames of a range that will probably be read next, and does not wait.
+  public void readAhead(int position, int end) {
+    try {
+      forEachRun(stored, Math.max(position, fileBytes), end, frames::readAhead);
+      forEachRun(
+          newer, Math.max(position, stored.endBefore(stored.count())), end, frames::readAhead);
+    } catch (IOException cause) {
+      // The read of that range reports the failure, if it lasts.
+      LOG.debug("{}: not reading ahead: {}", path(), cause.getMessage());
+    }
+  }
+
+  /// Visits the frames of a range, in runs that lie in one file of the journal.
+  private static void forEachRun(
+      ExtentIndex index, int from, int end, Folder.Action<List<FrameReader.Wanted>> action)
+      throws IOException {
+    int first = from < end ? index.search(each -> each.end() > from) : index.count();
+    int position = first > 0 ? index.endBefore(first) : from;
+    List<FrameReader.Wanted> run = new ArrayList<>();
+    int runFrom = position;
+    for (int i = first; i < index.count() && position < end; i++) {
+      if (index.get(i) instanceof Extent extent && extent.end() > position) {
+        if (!run.isEmpty()
+            && (run.getLast().extent().file() != extent.file()
+                || position - runFrom >= READ_BYTES)) {
+          action.run(run);
+          run.clear();
+          runFrom = position;
+        }
+        run.add(
+            new FrameReader.Wanted(extent, Math.min(extent.end() - position, GUESSED_BYTES_MAX)));
+        position = extent.end();
+      }
+    }
+    if (!run.isEmpty()) {
+      action.run(run);
+    }
+  }
+
   /// The backlog; null if the segment is sorted.
   public @Nullable Backlog backlog() throws IOException {
     return fileAt(fileBytes) == JournalFiles.NONE
@@ -294,27 +337,7 @@ public final class SegmentFile implements ReadableFile, AutoCloseable {
     }
 
     void copyExtents(ExtentIndex index) throws IOException {
-      int first = next < end ? index.search(each -> each.end() > next) : index.count();
-      int position = first > 0 ? index.endBefore(first) : next;
-      List<FrameReader.Wanted> wanted = new ArrayList<>();
-      int wantedFrom = position;
-      for (int i = first; i < index.count() && position < end; i++) {
-        if (index.get(i) instanceof Extent extent && extent.end() > position) {
-          if (!wanted.isEmpty()
-              && (wanted.getLast().extent().file() != extent.file()
-                  || position - wantedFrom >= READ_BYTES)) {
-            frames.read(wanted, this::copyFrame);
-            wanted.clear();
-            wantedFrom = position;
-          }
-          wanted.add(
-              new FrameReader.Wanted(extent, Math.min(extent.end() - position, GUESSED_BYTES_MAX)));
-          position = extent.end();
-        }
-      }
-      if (!wanted.isEmpty()) {
-        frames.read(wanted, this::copyFrame);
-      }
+      forEachRun(index, next, end, run -> frames.read(run, this::copyFrame));
     }
 
     private void copyFrame(int position, ByteBuffer bytes) throws IOException {

@@ -3,6 +3,7 @@ package barnabas.log.file;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import barnabas.sim.ports.Mutant;
 import barnabas.sim.ports.SimNode;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimWorld;
@@ -31,7 +32,15 @@ final class ChecksummedFileTest {
 
       node.cutPower();
 
+      assertThat(node.medium("data").exists("file")).isTrue();
       assertThat(node.medium("data").bytes("file")).isEqualTo(UTF_8.encode("new"));
     }
+  }
+
+  @Test
+  void thatTestRevealsAFolderThatIsNotSyncedAfterTheRename() throws Exception {
+    Object test = new Mutant("sim.ports.SimFolder", "sync").create(getClass());
+
+    assertThat(Mutant.fails(test, "aReplacedFileSurvivesAPowerCut")).isTrue();
   }
 }

@@ -27,6 +27,11 @@ final class ScatteredReads {
 
   private final LinkedHashMap<String, Use> files = new LinkedHashMap<>();
 
+  /// Notes the pieces of a read. Those of a read-ahead don't count, since their read follows.
+  synchronized void want(String path, List<Range> pieces) {
+    pieces.forEach(useOf(path).of(IoBudget.priority())::add);
+  }
+
   /// Has the chunks around the pieces loaded, if that pays. A reader waits for the chunks that
   /// another one is loading, since its own small reads would split the large ones.
   ///
@@ -39,7 +44,7 @@ final class ScatteredReads {
     synchronized (this) {
       Disk.Priority priority = IoBudget.priority();
       use = useOf(path);
-      pieces.forEach(use.of(priority)::add);
+
       // The first reader of a file can't tell yet whether others will follow.
       isDense = files.values().stream().anyMatch(each -> each.of(priority).isDense());
     }

@@ -32,6 +32,26 @@ final class ScatteredReadsTest {
   }
 
   @Test
+  void readingAheadLoadsTheNextFileOnlyForTheReadersOfManyLogs() throws IOException {
+    for (int log = 0; log < LOGS; log++) {
+      List<Range> frames = framesOf(log);
+      IoBudget.with(
+          Priority.BACKGROUND, () -> reads.load("a", frames, each -> loadedBytes += each.size()));
+    }
+    assertThat(loadedBytes).isZero();
+    for (int log = 0; log < LOGS; log++) {
+      read(Priority.BACKGROUND, "a", log);
+    }
+    loadedBytes = 0;
+
+    IoBudget.with(
+        Priority.BACKGROUND,
+        () -> reads.load("b", framesOf(0), each -> loadedBytes += each.size()));
+
+    assertThat(loadedBytes).isGreaterThanOrEqualTo(FILE_BYTES / 2);
+  }
+
+  @Test
   void theReaderOfOneLogReadsOnlyItsFramesAlsoBesideTheSorter() throws IOException {
     for (int log = 0; log < LOGS; log++) {
       read(Priority.FLUSH, "a", log);
@@ -60,12 +80,7 @@ final class ScatteredReadsTest {
                 .mapToObj(i -> new Range(first + i * 100L * frameBytes, frameBytes))
                 .toList();
         wantedBytes += (long) frames.size() * frameBytes;
-        singleBytes +=
-            (long) frameBytes
-                * IoBudget.with(
-                        Priority.FLUSH,
-                        () -> reads.load(path, frames, each -> loadedBytes += each.size()))
-                    .size();
+        singleBytes += (long) frameBytes * read(Priority.FLUSH, path, frames);
       }
     }
 
@@ -74,10 +89,17 @@ final class ScatteredReadsTest {
   }
 
   private void read(Priority priority, String path, int log) throws IOException {
-    singleReads +=
-        IoBudget.with(
-                priority, () -> reads.load(path, framesOf(log), each -> loadedBytes += each.size()))
-            .size();
+    singleReads += read(priority, path, framesOf(log));
+  }
+
+  /// @return the number of frames that are read one by one
+  private int read(Priority priority, String path, List<Range> frames) throws IOException {
+    return IoBudget.with(
+        priority,
+        () -> {
+          reads.want(path, frames);
+          return reads.load(path, frames, each -> loadedBytes += each.size()).size();
+        });
   }
 
   private static List<Range> framesOf(int log) {

@@ -57,7 +57,8 @@ final class VolumeCluster implements AutoCloseable {
               "log.dirs=" + mount.resolve("data"),
               "metrics.listener=127.0.0.1:" + port,
               "log.segment.bytes=" + (16 << 20),
-              // In proportion, as the default is to gp3.
+              // In proportion, as the defaults are to gp3.
+              "log.cache.bytes=" + type.bytesPerSecond(),
               "log.journal.bytes=" + 2 * type.bytesPerSecond(),
               "replica.lag.time.max.ms=5000");
       Path log = folder.resolve("broker-" + id + ".log");

@@ -44,9 +44,7 @@ public final class Safeguards {
               leavesOut("log.file.Checkpoint", "removeCleanMark", "mark", null),
               leavesOut("log.journal.JournalReplay", "finish", "write", null)),
           late("verify indexes at startup", gives("log.file.BlockFile", "crc", 0)),
-          late(
-              "sync a folder after a rename",
-              leavesOut("log.file.ChecksummedFile", "replace", "sync", null)),
+
           // A start notices the older epochs that a lost rename leaves.
           soon(
               "sync a rename, or notice older epochs",
