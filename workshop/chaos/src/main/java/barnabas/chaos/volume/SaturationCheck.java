@@ -2,6 +2,7 @@ package barnabas.chaos.volume;
 
 import barnabas.chaos.process.Pause;
 import barnabas.chaos.process.Plan;
+import barnabas.harness.CloudVolume;
 import barnabas.sim.check.Violation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +20,9 @@ public final class SaturationCheck {
   private static final int READERS_PER_NODE = 2;
   private static final String DEVICE_RATE = "device_bytes_per_second";
 
+  /// So slow that the volumes are the limit, also when three new JVMs share two slow cores.
+  private static final CloudVolume.Type VOLUME = new CloudVolume.Type(10, 3_000, 700, "xfs");
+
   private final VolumeCluster cluster;
   private final List<String> unsaturated = new ArrayList<>();
   private volatile boolean replaying = true;
@@ -29,7 +33,7 @@ public final class SaturationCheck {
 
   public static void run(Plan plan) throws Exception {
     try (var cluster = new VolumeCluster(plan.folder(), 3)) {
-      cluster.form(plan.launcher(), VolumeCluster.SMALL_VOLUME, Load.BULK);
+      cluster.form(plan.launcher(), VOLUME, Load.BULK);
       new SaturationCheck(cluster).play();
     }
   }
