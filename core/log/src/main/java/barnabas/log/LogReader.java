@@ -108,16 +108,13 @@ final class LogReader {
     return plan instanceof ReadPlan.Range range
         && segment.tail() instanceof SegmentTail tail
         && range.position() >= tail.start()
-        && mayUseCache(wanted, PinLimit.CONSUMER);
+        && mayUseCache(wanted, PinLimit.CACHED);
   }
 
-  /// @param ofFetch the limit if a consumer reads
-  private boolean mayUseCache(ReadPlan.Request wanted, PinLimit ofFetch) {
-    return switch (wanted.purpose()) {
-      case UPLOAD -> false;
-      case FETCH -> environment.cache().mayPin(ofFetch);
-      case OTHER -> environment.cache().mayPin(PinLimit.BROKER);
-    };
+  /// @param limit applies unless a follower reads
+  private boolean mayUseCache(ReadPlan.Request wanted, PinLimit limit) {
+    return !wanted.fromFile()
+        && environment.cache().mayPin(wanted.isOfFollower() ? PinLimit.FOLLOWER : limit);
   }
 
   /// Serves a range from the write cache, the segment's file or the journal.
@@ -139,8 +136,8 @@ final class LogReader {
     if (tail != null
         && cachedFrom < to
         && (from == cachedFrom || segment.isInFile(cachedFrom))
-        && mayUseCache(wanted, PinLimit.CONSUMER)) {
-      List<Payload> parts = tail.pin(cachedFrom, to).payloads();
+        && mayUseCache(wanted, PinLimit.CACHED)) {
+      List<Payload> parts = tail.pin(cachedFrom, to, wanted.isOfFollower()).payloads();
       if (from < cachedFrom) {
         parts.addFirst(slice(segment.file(), from, cachedFrom - from));
       }
@@ -149,10 +146,9 @@ final class LogReader {
       result.accept(batches(range, slice(segment.file(), from, range.size())));
     } else if (mayUseCache(wanted, PinLimit.REPLAY)) {
       readUnsorted(segment, range, wanted, result, rounds);
-    } else if (!wanted.fromFile()
-        && from < cachedFrom
+    } else if (from < cachedFrom
         && !environment.cache().isPinnedForLong()
-        && wanted.purpose() == ReadPlan.Purpose.FETCH) {
+        && wanted.purpose().isFetch()) {
       result.accept(nothingAt(wanted.offset()));
     } else {
       // Slow clients hold too much memory, or the result is held for long.
@@ -163,7 +159,7 @@ final class LogReader {
               environment
                   .loop()
                   .post(() -> read(wanted.before(range.nextOffset()), result, rounds));
-            } else if (wanted.purpose() == ReadPlan.Purpose.FETCH && !tail.isStalled()) {
+            } else if (wanted.purpose().isFetch() && !tail.isStalled()) {
               // The sorter will get there in its turn.
               result.accept(nothingAt(wanted.offset()));
             } else {
@@ -186,8 +182,8 @@ final class LogReader {
     int to = from + range.size();
     int cachedFrom = Math.clamp(tail.start(), from, to);
     WriteCache cache = environment.cache();
-    PinnedRange loaded = cache.allocate(from, cachedFrom - from);
-    PinnedRange cached = tail.pin(cachedFrom, to);
+    PinnedRange loaded = cache.allocate(from, cachedFrom - from, wanted.isOfFollower());
+    PinnedRange cached = tail.pin(cachedFrom, to, wanted.isOfFollower());
     Runnable release =
         () -> {
           loaded.release();
@@ -312,7 +308,8 @@ final class LogReader {
             ? end
             : Math.clamp(
                 verified ? tail.start() : Math.max(tail.start(), tail.storedBytes()), start, end);
-    PinnedRange cached = tail == null || cachedFrom == end ? null : tail.pin(cachedFrom, end);
+    PinnedRange cached =
+        tail == null || cachedFrom == end ? null : tail.pin(cachedFrom, end, false);
     Runnable unpin =
         () -> {
           if (cached != null) {

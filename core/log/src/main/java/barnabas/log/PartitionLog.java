@@ -260,20 +260,27 @@ public final class PartitionLog {
     read(new ReadPlan.Request(offset, maxBytes, limit, firstWhole, ReadPlan.Purpose.OTHER), result);
   }
 
-  /// Like [#readStable] if `stable`, else like [#read] with `firstWhole`. The result is empty if it
-  /// needs a file while reads hold their share of the open files.
+  /// Like [#read] with `firstWhole`, for a follower.
+  public void replicate(long offset, int maxBytes, long limitOffset, Consumer<ReadResult> result) {
+    long limit = Math.min(limitOffset, writtenOffset());
+    read(new ReadPlan.Request(offset, maxBytes, limit, true, ReadPlan.Purpose.REPLICATION), result);
+  }
+
+  /// Like [#readStable] if `stable`, else like [#read] with `firstWhole`. The purpose says whether
+  /// the result may be empty.
   public void fetch(
       long offset,
       int maxBytes,
       long highWatermark,
       boolean stable,
+      ReadPlan.Purpose purpose,
       BiConsumer<ReadResult, List<AbortedTransaction>> result) {
     if (stable) {
-      readStable(offset, maxBytes, highWatermark, ReadPlan.Purpose.FETCH, result);
+      readStable(offset, maxBytes, highWatermark, purpose, result);
     } else {
       long limit = Math.min(highWatermark, writtenOffset());
       read(
-          new ReadPlan.Request(offset, maxBytes, limit, true, ReadPlan.Purpose.FETCH),
+          new ReadPlan.Request(offset, maxBytes, limit, true, purpose),
           read -> result.accept(read, List.of()));
     }
   }

@@ -5,7 +5,7 @@ import barnabas.world.Folder;
 /// The sizes of one loop's write cache in one log directory, in bytes.
 ///
 /// @param bytesMax the limit on cached bytes; appends wait above it. Responses that are being sent
-///   may hold half as much again
+///   may hold half as much again, and those to followers another quarter
 /// @param pageBytes the unit of memory, a multiple of the sector size
 /// @param flushBytes the size of a write to a segment's file that uses the device well
 /// @param heapBytes the limit on the heap for the extents that are not stored yet

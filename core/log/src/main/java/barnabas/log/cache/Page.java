@@ -18,6 +18,9 @@ public final class Page {
   /// The number of responses and block checks that read from it.
   int readers;
 
+  /// Those of them that go to followers.
+  int followers;
+
   Page(ByteBuffer bytes, PagePool.@Nullable Slab slab) {
     this.bytes = bytes;
     this.slab = slab;

@@ -41,6 +41,7 @@ public final class PagePool {
   private Runnable released = () -> {};
   private int ownedPages;
   private int pinnedPages;
+  private int followersPages;
   private int usedPages;
   private int usedSingles;
 
@@ -98,15 +99,21 @@ public final class PagePool {
   }
 
   /// Keeps a page's content until [#unpin], even if its owners release it.
-  void pin(Page page) {
+  void pin(Page page, boolean ofFollower) {
     Invariant.ordered(1, page.owners, "a page must have an owner when it is pinned", this);
     if (page.readers++ == 0) {
       pinnedPages++;
     }
+    if (ofFollower && page.followers++ == 0) {
+      followersPages++;
+    }
   }
 
-  void unpin(Page page) {
+  void unpin(Page page, boolean ofFollower) {
     Invariant.ordered(1, page.readers, "a page must be unpinned once per reader", this);
+    if (ofFollower && --page.followers == 0) {
+      followersPages--;
+    }
     if (--page.readers == 0) {
       pinnedPages--;
       freeIfUnused(page);
@@ -149,6 +156,11 @@ public final class PagePool {
 
   long pinnedBytes() {
     return (long) pinnedPages * pageBytes;
+  }
+
+  /// The part of those that responses to followers pin.
+  long followersBytes() {
+    return (long) followersPages * pageBytes;
   }
 
   /// Returns the memory that was unused since the last call to the system.

@@ -18,22 +18,31 @@ public final class PinnedRange {
   private final int position;
   private final List<Page> pages = new ArrayList<>();
   private final List<ByteBuffer> parts = new ArrayList<>();
-  private final boolean ofFlush;
+  private final User user;
   private boolean released;
 
+  /// Who needs the bytes.
+  enum User {
+    /// It holds its pages as an owner, so that the limit on pinned bytes counts only readers.
+    FLUSH,
+    FOLLOWER,
+    OTHER;
+
+    static User of(boolean isFollower) {
+      return isFollower ? FOLLOWER : OTHER;
+    }
+  }
+
   /// An empty range, which begins at a position of the segment.
-  ///
-  /// @param ofFlush a flush holds its pages as an owner, so that the limit on pinned bytes counts
-  ///   only readers
-  PinnedRange(PagePool pool, int position, boolean ofFlush) {
-    this.ofFlush = ofFlush;
+  PinnedRange(PagePool pool, int position, User user) {
+    this.user = user;
     this.pool = pool;
     this.position = position;
   }
 
   /// A range in pages of its own, which a disk task must [#fill].
-  static PinnedRange allocate(PagePool pool, int position, int size) {
-    var range = new PinnedRange(pool, position, false);
+  static PinnedRange allocate(PagePool pool, int position, int size, User user) {
+    var range = new PinnedRange(pool, position, user);
     for (int left = size; left > 0; left -= pool.pageBytes()) {
       Page page = pool.take();
       range.add(page, 0, Math.min(left, pool.pageBytes()));
@@ -45,10 +54,10 @@ public final class PinnedRange {
   /// Extends the range by bytes of a page.
   void add(Page page, int index, int length) {
     if (pages.isEmpty() || pages.getLast() != page) {
-      if (ofFlush) {
+      if (user == User.FLUSH) {
         pool.share(page);
       } else {
-        pool.pin(page);
+        pool.pin(page, user == User.FOLLOWER);
       }
       pages.add(page);
     }
@@ -99,7 +108,8 @@ public final class PinnedRange {
     if (pool.loop().current()) {
       Invariant.check(!released, "a pinned range must be released once", pool);
       released = true;
-      pages.forEach(ofFlush ? pool::release : pool::unpin);
+      pages.forEach(
+          user == User.FLUSH ? pool::release : page -> pool.unpin(page, user == User.FOLLOWER));
     } else {
       pool.loop().post(this::release);
     }

@@ -396,15 +396,15 @@ public final class SegmentTail {
   }
 
   /// Pins the cached bytes from one position to a later one.
-  public PinnedRange pin(int from, int to) {
+  public PinnedRange pin(int from, int to, boolean ofFollower) {
     cache.wasRead();
-    return pin(from, to, false);
+    return pin(from, to, PinnedRange.User.of(ofFollower));
   }
 
-  private PinnedRange pin(int from, int to, boolean ofFlush) {
+  private PinnedRange pin(int from, int to, PinnedRange.User user) {
     Invariant.check(from == to || start() <= from, "pinned bytes must be cached", this);
     Invariant.ordered(to, end, "pinned bytes must have been appended", this);
-    var range = new PinnedRange(cache.pool(), from, ofFlush);
+    var range = new PinnedRange(cache.pool(), from, user);
     extents.pin(range, to, cache.chain());
     return range;
   }
@@ -536,7 +536,7 @@ public final class SegmentTail {
         reclaimedFile,
         to == end ? endOffset : flushedOffset,
         entries(flushed, cachedFrom),
-        pin(cachedFrom, to, true),
+        pin(cachedFrom, to, PinnedRange.User.FLUSH),
         hasIndex ? indexed : -1,
         isUncached && !owner.wantsPageCache(cachedFrom == flushed && to == end),
         failedReads >= FAILED_READS_MAX);

@@ -133,22 +133,16 @@ public final class WriteCache {
     void refuse(IOException cause);
   }
 
-  /// A read may pin bytes while all responses together pin less than a part of the cache's size.
-  /// The parts differ, so that replays can't delay the consumers of new records, and no consumer
-  /// can make the followers drop out of the ISR.
+  /// The limits on the memory that responses hold. They differ, so that replays can't delay the
+  /// consumers of new records, and no consumer can make the followers drop out of the ISR.
   public enum PinLimit {
-    /// A consumer reads from the journal's files.
-    REPLAY(2),
-    /// A consumer reads cached bytes.
-    CONSUMER(3),
-    /// A follower reads, or the broker itself.
-    BROKER(4);
-
-    private final int eighths;
-
-    PinLimit(int eighths) {
-      this.eighths = eighths;
-    }
+    /// For a read from the journal's files: all responses hold less than 3/8 of the cache's size.
+    REPLAY,
+    /// For a read of cached bytes: they hold less than half. One read can exceed that by far, since
+    /// it pins a whole page for each of its batches.
+    CACHED,
+    /// The same, or the responses to followers hold less than a quarter.
+    FOLLOWER
   }
 
   /// Whether an append of this size may be added to a tail now. If not, the waiter is notified
@@ -201,7 +195,12 @@ public final class WriteCache {
   }
 
   private boolean isBelow(PinLimit limit) {
-    return pool.pinnedBytes() < settings.bytesMax() / 8 * limit.eighths;
+    long eighth = settings.bytesMax() / 8;
+    return switch (limit) {
+      case REPLAY -> pool.pinnedBytes() < 3 * eighth;
+      case CACHED -> pool.pinnedBytes() < 4 * eighth;
+      case FOLLOWER -> isBelow(PinLimit.CACHED) || pool.followersBytes() < 2 * eighth;
+    };
   }
 
   /// Whether [#mayPin] has been false for replays for long, so that they should not wait. Responses
@@ -219,11 +218,11 @@ public final class WriteCache {
   }
 
   /// Memory for a response that a disk task reads. [#loaded] must follow.
-  public PinnedRange allocate(int position, int size) {
+  public PinnedRange allocate(int position, int size, boolean ofFollower) {
     loads++;
     wasRead();
     trimSoon();
-    return PinnedRange.allocate(pool, position, size);
+    return PinnedRange.allocate(pool, position, size, PinnedRange.User.of(ofFollower));
   }
 
   public void loaded() {

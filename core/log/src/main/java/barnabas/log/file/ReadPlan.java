@@ -23,8 +23,17 @@ public sealed interface ReadPlan {
     OTHER,
     /// The result is held for long, so it must not hold memory of the write cache.
     UPLOAD,
-    /// The result is empty if reads hold too many file descriptors.
-    FETCH
+    /// The result is empty if reads hold too many file descriptors, or too much memory.
+    FETCH,
+    /// The same for a fetch that has waited for a descriptor, and now gets one.
+    REPEATED_FETCH,
+    /// The read of a follower, which must not wait for the memory that consumers hold.
+    REPLICATION;
+
+    /// Whether a consumer asks, who repeats the read after an empty result.
+    public boolean isFetch() {
+      return this == FETCH || this == REPEATED_FETCH;
+    }
   }
 
   /// A read request for a segment.
@@ -40,6 +49,10 @@ public sealed interface ReadPlan {
 
     public boolean fromFile() {
       return purpose == Purpose.UPLOAD;
+    }
+
+    public boolean isOfFollower() {
+      return purpose == Purpose.REPLICATION;
     }
   }
 

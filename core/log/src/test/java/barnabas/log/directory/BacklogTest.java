@@ -10,6 +10,7 @@ import barnabas.log.cache.CacheSettings;
 import barnabas.log.file.Damage;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
+import barnabas.log.file.ReadPlan.Purpose;
 import barnabas.log.journal.JournalFormat;
 import barnabas.log.journal.JournalRig;
 import barnabas.sim.ports.DiskFaults;
@@ -330,7 +331,9 @@ final class BacklogTest {
     List<ReadResult> results = new ArrayList<>();
 
     for (PartitionLog log : List.of(other, w.log)) {
-      w.onLoop(() -> log.fetch(0, 1 << 20, 500, false, (result, _) -> results.add(result)));
+      w.onLoop(
+          () ->
+              log.fetch(0, 1 << 20, 500, false, Purpose.FETCH, (result, _) -> results.add(result)));
       w.world.runFor(3_000);
     }
 

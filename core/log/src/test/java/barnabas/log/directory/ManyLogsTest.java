@@ -10,6 +10,7 @@ import barnabas.log.file.Checkpoint;
 import barnabas.log.file.LogFiles;
 import barnabas.log.file.LogId;
 import barnabas.log.file.LogTasks;
+import barnabas.log.file.ReadPlan.Purpose;
 import barnabas.sim.ports.DiskFaults;
 import barnabas.sim.ports.SimTuning;
 import barnabas.wire.Payload;
@@ -426,7 +427,9 @@ class ManyLogsTest {
     w.onLoop(
         () ->
             logs.forEach(
-                log -> log.fetch(0, 1_000, 1, false, (read, _) -> results.put(log, read))));
+                log ->
+                    log.fetch(
+                        0, 1_000, 1, false, Purpose.FETCH, (read, _) -> results.put(log, read))));
     w.until(() -> results.size() == logs.size());
     assertThat(results.values()).hasOnlyElementsOfType(ReadResult.Batches.class);
     Map<PartitionLog, Payload> records = new LinkedHashMap<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import barnabas.log.ReadResult;
 import barnabas.log.cache.CacheSettings;
+import barnabas.log.file.ReadPlan.Purpose;
 import barnabas.sim.ports.SimTuning;
 import barnabas.wire.Payload;
 import barnabas.world.FileSlice;
@@ -39,13 +40,30 @@ final class ReplayMemoryTest {
       }
       fetch(consumersReplay ? i : w.log.endOffset() - 1);
     }
+
+    assertAFollowerGetsANewRecordAtOnce();
+  }
+
+  @Test
+  void aFollowerGetsANewRecordAtOnceAfterOneFetchHasPinnedMostOfTheCache() {
+    fetch(RECORDS - 1);
+    for (int i = 0; i < 100; i++) {
+      w.appendSynced(LogWorld.value(i, VALUE_BYTES));
+    }
+    w.onLoop(
+        () -> w.log.fetch(RECORDS, 1 << 20, Long.MAX_VALUE, false, Purpose.FETCH, (_, _) -> {}));
+
+    assertAFollowerGetsANewRecordAtOnce();
+  }
+
+  private void assertAFollowerGetsANewRecordAtOnce() {
     w.appendSynced("new");
     long offset = w.log.endOffset() - 1;
     List<ReadResult> results = new ArrayList<>();
 
     w.onLoop(
         () -> {
-          w.log.read(offset, 1, offset + 1, true, results::add);
+          w.log.replicate(offset, 1, offset + 1, results::add);
           assertIsCached(results, offset);
         });
   }
@@ -60,13 +78,16 @@ final class ReplayMemoryTest {
 
     w.onLoop(
         () -> {
-          w.log.fetch(RECORDS, 1, RECORDS + 1, false, (result, _) -> results.add(result));
+          w.log.fetch(
+              RECORDS, 1, RECORDS + 1, false, Purpose.FETCH, (result, _) -> results.add(result));
           assertIsCached(results, RECORDS);
         });
   }
 
   private void fetch(long offset) {
-    w.onLoop(() -> w.log.fetch(offset, 1, offset + 1, false, (_, _) -> {}));
+    for (Purpose purpose : List.of(Purpose.FETCH, Purpose.REPEATED_FETCH, Purpose.OTHER)) {
+      w.onLoop(() -> w.log.fetch(offset, 1, offset + 1, false, purpose, (_, _) -> {}));
+    }
     w.world.runFor(5);
   }
 

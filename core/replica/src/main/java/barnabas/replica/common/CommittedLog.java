@@ -3,6 +3,7 @@ package barnabas.replica.common;
 import barnabas.log.PartitionLog;
 import barnabas.log.ReadResult;
 import barnabas.log.file.EpochHistory;
+import barnabas.log.file.ReadPlan.Purpose;
 import barnabas.log.producer.AbortedTransaction;
 import barnabas.replica.model.EpochEndAnswer;
 import barnabas.replica.model.ReadAnswer;
@@ -197,7 +198,7 @@ public final class CommittedLog {
           // one.
           if (isUploaded(offset)
               && !(result instanceof ReadResult.Batches batches
-                  && (batches.nextOffset() > offset || request.optional()))) {
+                  && (batches.nextOffset() > offset || request.purpose() == Purpose.FETCH))) {
             download.run();
           } else {
             done.accept(result, aborted);
@@ -228,13 +229,7 @@ public final class CommittedLog {
   private void readLocal(
       long offset, ReadRequest request, BiConsumer<ReadResult, List<AbortedTransaction>> done) {
     int bytesMax = Math.max(0, request.bytesMax());
-    if (request.optional()) {
-      log.fetch(offset, bytesMax, highWatermark(), request.readCommitted(), done);
-    } else if (request.readCommitted()) {
-      log.readStable(offset, bytesMax, highWatermark(), done);
-    } else {
-      log.read(offset, bytesMax, highWatermark(), true, result -> done.accept(result, List.of()));
-    }
+    log.fetch(offset, bytesMax, highWatermark(), request.readCommitted(), request.purpose(), done);
   }
 
   private void resumeAt(

@@ -1,5 +1,6 @@
 package barnabas.replica.model;
 
+import barnabas.log.file.ReadPlan.Purpose;
 import java.util.List;
 
 /// A consumer's fetch from one partition.
@@ -9,7 +10,7 @@ import java.util.List;
 /// @param bytesMax the size limit; a larger first batch is returned whole
 /// @param readCommitted whether to stop at the last stable offset and list aborted transactions
 /// @param nearBrokers the brokers in the consumer's rack, whose followers may serve it (KIP-392)
-/// @param optional whether the records may be left out while reads hold too many files
+/// @param purpose says whether the records may be left out
 public record ReadRequest(
     long offset,
     int leaderEpoch,
@@ -17,7 +18,7 @@ public record ReadRequest(
     int bytesMax,
     boolean readCommitted,
     List<Integer> nearBrokers,
-    boolean optional) {
+    Purpose purpose) {
   /// A read whose records are never left out.
   public ReadRequest(
       long offset,
@@ -26,7 +27,8 @@ public record ReadRequest(
       int bytesMax,
       boolean readCommitted,
       List<Integer> nearBrokers) {
-    this(offset, leaderEpoch, lastFetchedEpoch, bytesMax, readCommitted, nearBrokers, false);
+    this(
+        offset, leaderEpoch, lastFetchedEpoch, bytesMax, readCommitted, nearBrokers, Purpose.OTHER);
   }
 
   /// A read that only the leader serves.
@@ -40,8 +42,8 @@ public record ReadRequest(
     this(offset, leaderEpoch, lastFetchedEpoch, bytesMax, false);
   }
 
-  public ReadRequest asOptional() {
+  public ReadRequest with(Purpose other) {
     return new ReadRequest(
-        offset, leaderEpoch, lastFetchedEpoch, bytesMax, readCommitted, nearBrokers, true);
+        offset, leaderEpoch, lastFetchedEpoch, bytesMax, readCommitted, nearBrokers, other);
   }
 }

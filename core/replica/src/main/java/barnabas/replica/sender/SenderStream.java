@@ -195,11 +195,10 @@ public final class SenderStream {
     int allowedBytes = allowedBytes(source);
     long limit = allowedBytes == 0 ? nextOffset : epochEnd;
     reading = true;
-    log.read(
+    log.replicate(
         nextOffset,
         Math.min(bytesMax, allowedBytes),
         limit,
-        true,
         result -> {
           reading = false;
           if (source != null && !preloads(source, result)) {

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -269,7 +270,7 @@ public final class HostDisk implements Disk {
       return;
     }
     file.beginLease();
-    threads.readAheads.execute(
+    Runnable task =
         () -> {
           try {
             IoBudget.with(Priority.BACKGROUND, operation);
@@ -278,7 +279,12 @@ public final class HostDisk implements Disk {
           } finally {
             file.endLease();
           }
-        });
+        };
+    try {
+      threads.readAheads.execute(task);
+    } catch (RejectedExecutionException stopped) {
+      file.endLease();
+    }
   }
 
   /// Closes a channel: inline within a task, which may block, otherwise on the I/O threads. If

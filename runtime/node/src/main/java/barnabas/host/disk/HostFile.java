@@ -207,16 +207,6 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
   @Override
   public void preload(List<Range> ranges) throws IOException {
     disk.scatteredReads.want(path, ranges);
-    loadScattered(ranges);
-  }
-
-  @Override
-  public void readAhead(List<Range> ranges) {
-    disk.readAhead(this, () -> loadScattered(ranges));
-  }
-
-  /// @return the number of ranges that were read one by one
-  private int loadScattered(List<Range> ranges) throws IOException {
     List<Range> cold = disk.scatteredReads.load(path, ranges, this::readInIfCold);
     // The device works on several small reads at a time, which plain reads would not let it do.
     int atOnce = disk.budget.pieceBytes(IoBudget.priority()) / IoBudget.OPERATION_BYTES;
@@ -224,7 +214,12 @@ final class HostFile implements LeasedFile, SendableFile, WriteBehind.File {
       List<Range> some = cold.subList(from, Math.min(cold.size(), from + atOnce));
       disk.budget.spend(Kind.READ, some.stream().mapToLong(Range::size).sum(), () -> load(some));
     }
-    return cold.size();
+  }
+
+  /// Frames that would be read one by one are left out, since their read could not tell.
+  @Override
+  public void readAhead(List<Range> ranges) {
+    disk.readAhead(this, () -> disk.scatteredReads.load(path, ranges, this::readInIfCold));
   }
 
   @Override

@@ -9,6 +9,7 @@ import barnabas.broker.session.SendTimeout;
 import barnabas.broker.shard.CatchUp;
 import barnabas.broker.shard.Shard;
 import barnabas.log.ReadResult;
+import barnabas.log.file.ReadPlan.Purpose;
 import barnabas.metadata.acl.Operation;
 import barnabas.metadata.acl.Resource;
 import barnabas.metadata.image.ClusterImage;
@@ -132,7 +133,7 @@ final class Fetch {
       } else {
         Shard owner = shard.owner(topic.id(), key.partition());
         context.session().usesPartitionOn(owner.number());
-        ReadRequest optional = bounded(entries.get(slot), topic).asOptional();
+        ReadRequest optional = bounded(entries.get(slot), topic).with(Purpose.FETCH);
         readFor(reads, owner).add(slot, topic, key.partition(), optional);
       }
     }
@@ -299,7 +300,7 @@ final class Fetch {
     FetchSession.Entry entry = entries.get(slot);
     int partition = entry.key().partition();
     var read = new FetchRead(shard, shard.owner(topic.id(), partition), bytesMax, this::answered);
-    read.add(slot, topic, partition, bounded(entry, topic));
+    read.add(slot, topic, partition, bounded(entry, topic).with(Purpose.REPEATED_FETCH));
     // Posted, since many reads that end at once would otherwise fill the stack.
     shard.loop().post(read::go);
   }
