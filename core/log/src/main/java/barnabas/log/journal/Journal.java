@@ -209,12 +209,15 @@ public final class Journal {
   }
 
   /// On a device with a long latency, more writes in flight let an append begin without waiting for
-  /// the previous group. Under a full load they would leave the sorter too little of the device to
-  /// free files as fast as they are written.
+  /// the previous group. On any device, a full group need not wait until this loop has noticed the
+  /// end of the previous one. Under a full load, both would leave the sorter too little of the
+  /// device to free files as fast as they are written.
   private int writesWanted() {
-    return disk.allowsOverlap() && !(sorter.hasManyDeadBytes() && inbox.isBusy())
-        ? Math.clamp(disk.device().latencyNanos() / OVERLAP_NANOS, 1, GroupWrites.WRITES_MAX)
-        : 1;
+    if (!disk.allowsOverlap() || (sorter.hasManyDeadBytes() && inbox.isBusy())) {
+      return 1;
+    }
+    int least = queue.hasBytes(settings.groupBytesMax()) ? 2 : 1;
+    return Math.clamp(disk.device().latencyNanos() / OVERLAP_NANOS, least, GroupWrites.WRITES_MAX);
   }
 
   private void groupWritten(GroupWrites.Write write, long nanos) {

@@ -48,6 +48,17 @@ final class JournalQueue {
     return true;
   }
 
+  /// Whether the waiting frames have at least this size.
+  boolean hasBytes(int bytesMin) {
+    long bytes = 0;
+    for (WriterQueue queue : queues) {
+      for (int i = 0; i < queue.frames.size() && bytes < bytesMin; i++) {
+        bytes += queue.frames.get(i).bytes;
+      }
+    }
+    return bytes >= bytesMin;
+  }
+
   /// Registers a writer. Its first entries may arrive before this call.
   void open(JournalWriter writer) {
     queueOf(writer);

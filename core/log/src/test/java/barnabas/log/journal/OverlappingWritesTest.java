@@ -9,6 +9,8 @@ import barnabas.sim.ports.SimMedium;
 import barnabas.sim.ports.SimTuning;
 import barnabas.sim.ports.SimVolume;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +35,34 @@ final class OverlappingWritesTest {
     appendTwoGroups();
 
     assertThat(rig.acknowledged.get(1)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onAFastDeviceOnlyAFullGroupOverlapsTheOneBefore(boolean isFull) {
+    var fast = new JournalRig(1, SimTuning.CALM, JournalRig.SMALL, 2);
+    fast.node.medium(JournalRig.DISK).limit(new SimVolume(1_000_000_000, 1_000_000, 20_000));
+    fast.start();
+    fast.runFor(100);
+    fast.append(0, 100);
+    fast.runFor(10);
+    List<Long> begun = new ArrayList<>();
+    fast.node
+        .medium(JournalRig.DISK)
+        .faults(
+            each ->
+                each.path().equals(JournalFiles.path(0)) && begun.add(each.position())
+                    ? new DiskFaults.Hangs()
+                    : DiskFaults.Fault.NONE);
+    fast.append(0, 100);
+    fast.runFor(1);
+
+    for (int i = 0; i < (isFull ? JournalRig.SMALL.groupBytesMax() / 1_000 : 1); i++) {
+      fast.append(1, 1_000);
+    }
+    fast.runFor(10);
+
+    assertThat(begun).hasSize(isFull ? 2 : 1);
   }
 
   @Test
