@@ -49,6 +49,11 @@ public final class FaultyCalls {
             each -> each instanceof SegmentTail tail ? tail.isFlushed() : condition.test(each));
   }
 
+  /// Only flushes a tail that must be synced.
+  public static void flushInsteadOfSync(Object tail, SegmentTail.Priority priority) {
+    ((SegmentTail) tail).flush();
+  }
+
   /// Reports a log's slot as marked without writing it.
   public static void skipMark(Object store, LogId log, LogSummary summary, Outcome<LogId> marked) {
     marked.done(log);

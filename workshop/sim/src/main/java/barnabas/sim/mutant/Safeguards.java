@@ -55,7 +55,7 @@ public final class Safeguards {
               leavesOut("log.Segments", "create", "sync", null)),
           late(
               "sync the retained records before a truncation",
-              callsInstead("log.AppendQueue", "notifyIfIdle", "sync", "flush"),
+              does("log.AppendQueue", "notifyIfIdle", "sync", "flushInsteadOfSync"),
               does("log.AppendQueue", "notifyIfIdle", "allMatch", "takeFlushedForSynced"),
               leavesOut("log.recovery.LogCut", "*", "sync", null)),
           late(
