@@ -14,7 +14,10 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 /// thread and measures their latency. Owned by its creator.
 public final class Reader implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(100);
-  private static final double WAIT_SECONDS_MAX = 60;
+
+  /// The first writes to 10,000 partitions with three replicas take minutes on two slow cores.
+  private static final double WAIT_SECONDS_MAX = 600;
+
   private static final long POLL_NANOS = 1_000_000;
 
   private final AtomicLong received = new AtomicLong();
