@@ -21,7 +21,7 @@ public final class PinnedRange {
   private final User user;
   private boolean released;
 
-  /// Who needs the bytes.
+  /// The kind of reader that needs the bytes.
   enum User {
     /// It holds its pages as an owner, so that the limit on pinned bytes counts only readers.
     FLUSH,
