@@ -1,5 +1,5 @@
 // Loads data for components, and keeps it fresh while the page is visible.
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { Store } from "../store";
 import { ApiError, call, type Input, type Output, type Route, toError } from "./client";
 
@@ -18,6 +18,11 @@ interface Options {
   enabled?: boolean;
   /** Whether to show the data of the previous input until that of the new one arrives. */
   keep?: boolean;
+  /**
+   * Whether a new input waits for the request in progress, instead of aborting it. The broker finishes an aborted
+   * request, and refuses costly ones while too many are in progress.
+   */
+  costly?: boolean;
 }
 
 /** The brokers measure lag and sizes in intervals, so the effect of a change shows with a delay. */
@@ -43,8 +48,9 @@ export function useApi<R extends Route>(route: R, input: Input<R>, options?: Opt
 
 /** The key identifies what `load` returns. */
 export function useLoad<T>(key: string, load: (signal: AbortSignal) => Promise<T>, options: Options = {}): Loaded<T> {
-  const { refreshMs = REFRESH_MS, enabled = true, keep = false } = options;
+  const { refreshMs = REFRESH_MS, enabled = true, keep = false, costly = false } = options;
   const [state, setState] = useState<Loaded<T> & { key?: string }>({});
+  const inProgress = useRef<Promise<unknown>>(Promise.resolve());
   const version = changes.use();
 
   useEffect(() => {
@@ -54,7 +60,11 @@ export function useLoad<T>(key: string, load: (signal: AbortSignal) => Promise<T
     void (async () => {
       do {
         try {
-          const data = await load(signal);
+          if (costly) await inProgress.current;
+          if (signal.aborted) return;
+          const request = load(costly ? new AbortController().signal : signal);
+          inProgress.current = Promise.allSettled([request]);
+          const data = await request;
           if (signal.aborted) return;
           keepResponse(key, data);
           setState({ key, data });

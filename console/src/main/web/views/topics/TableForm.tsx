@@ -26,6 +26,7 @@ export function TableForm({ topic, table }: { topic: string; table?: TableRow | 
   const loaded = useApi("POST /topics/{topic}/table/preview", change(useSettled(typed, 500)), {
     refreshMs: 0,
     keep: true,
+    costly: true,
   });
   const found = loaded.data;
 

@@ -13,7 +13,7 @@ interface Props {
 }
 
 /** Reading files is costly, so it is repeated only when the key, which tells the table's state, changes. */
-const AT_CHANGES = { refreshMs: 0, keep: true };
+const AT_CHANGES = { refreshMs: 0, keep: true, costly: true };
 
 export function TableRows({ topic, contents }: Props) {
   const loaded = useLoad(
